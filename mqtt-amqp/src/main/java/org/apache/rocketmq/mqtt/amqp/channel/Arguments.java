@@ -158,12 +158,6 @@ final class Arguments {
         return !(number instanceof Float || number instanceof Double || number instanceof BigDecimal);
     }
 
-    static void allowNone(@Nullable Map<String, Object> arguments) {
-        if (arguments != null) {
-            allowOnly(Set.of(), arguments);
-        }
-    }
-
     private static void allowOnly(Set<String> known, Map<String, Object> arguments) {
         for (String name : arguments.keySet()) {
             if ((name.startsWith("x-") || ALTERNATIVES.containsKey(name)) && !known.contains(name)) {

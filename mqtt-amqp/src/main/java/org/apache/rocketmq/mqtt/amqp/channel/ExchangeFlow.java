@@ -30,10 +30,6 @@ record ExchangeFlow(Queues queues, ChannelOutput output) {
         }
     }
 
-    private CompletionStage<Topology> latest() {
-        return queues.onLoop(queues.exchanges.latest());
-    }
-
     private void requireConditions(String what) {
         if (!queues.exchanges.hasConditions()) {
             throw ReplyCode.PRECONDITION_FAILED.because(what + " " + Formats.NOT_YET);
@@ -77,11 +73,12 @@ record ExchangeFlow(Queues queues, ChannelOutput output) {
     }
 
     private CompletionStage<Void> declare(String name, Exchange wanted) {
-        return latest().thenCompose(seen -> exists(seen, name, wanted) && !seen.isPending()
-                ? CompletableFuture.completedStage(null)
-                : queues.topology.change(topology -> exists(topology, name, wanted)
-                        ? CompletableFuture.completedStage(Map.of())
-                        : create(topology, name, wanted)));
+        return queues.latestTopology()
+                .thenCompose(seen -> exists(seen, name, wanted) && !seen.isPending()
+                        ? CompletableFuture.completedStage(null)
+                        : queues.topology.change(topology -> exists(topology, name, wanted)
+                                ? CompletableFuture.completedStage(Map.of())
+                                : create(topology, name, wanted)));
     }
 
     /** @throws AmqpException if the exchange was declared differently */

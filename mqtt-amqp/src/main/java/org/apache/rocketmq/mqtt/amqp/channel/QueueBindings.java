@@ -92,7 +92,7 @@ record QueueBindings(Queues queues, Exchanges exchanges) {
             return CompletableFuture.completedStage(false);
         }
         List<Binding> ways = seen.definition().ways();
-        return queues.onLoop(exchanges.latest()).thenCompose(topology -> {
+        return queues.latestTopology().thenCompose(topology -> {
             QueueRequest.Rebind request = QueueRequest.Rebind.of(ways, topology.waysTo(edit.apply(ways)));
             boolean hasConditions =
                     exchanges.hasConditions() || !seen.definition().periods().isEmpty();

@@ -78,7 +78,7 @@ final class QueueFlow {
         String name = resolve(method.getQueue());
         String key = keyOf(method.getQueue(), method.getRoutingKey());
         String source = Names.ofExchange(method.getExchange());
-        return queues.onLoop(queues.exchanges.latest())
+        return queues.latestTopology()
                 .thenCompose(topology -> {
                     if (topology.find(source) == null) {
                         return CompletableFuture.completedStage(null);

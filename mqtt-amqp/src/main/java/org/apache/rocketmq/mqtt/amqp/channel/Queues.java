@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.amqp.codec.AmqpException;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
 import org.apache.rocketmq.mqtt.amqp.topology.Exchanges;
+import org.apache.rocketmq.mqtt.amqp.topology.Topology;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
@@ -236,7 +237,7 @@ public final class Queues {
     }
 
     CompletionStage<Void> bind(String name, TopicFilter filter) {
-        return onLoop(exchanges.latest()).thenCompose(seen -> bindings.bind(seen, name, Binding.of(filter)));
+        return latestTopology().thenCompose(seen -> bindings.bind(seen, name, Binding.of(filter)));
     }
 
     /** Checks no rights. */
@@ -288,5 +289,10 @@ public final class Queues {
                                         delete(each.getKey(), new QueueRequest.Delete(false, false, each.getValue())))
                                 .toList())
                 .whenComplete((done, fault) -> open.leaveAll());
+    }
+
+    /** Reads the exchanges and their links, and continues on the event loop. */
+    CompletionStage<Topology> latestTopology() {
+        return onLoop(exchanges.latest());
     }
 }

@@ -41,7 +41,7 @@ record TopologyChanges(Queues queues) {
     /** Publishers stop counting on a link before the queues leave it, and begin after the queues follow it. */
     private CompletionStage<Topology> settled() {
         Exchanges exchanges = queues.exchanges;
-        return queues.onLoop(exchanges.latest()).thenCompose(topology -> {
+        return queues.latestTopology().thenCompose(topology -> {
             if (!topology.isPending()) {
                 return CompletableFuture.completedStage(topology);
             }
@@ -59,7 +59,7 @@ record TopologyChanges(Queues queues) {
 
     /** The latest topology, after the declaration of an exchange has finished. */
     CompletionStage<Topology> withDeclared(String exchange) {
-        return queues.onLoop(queues.exchanges.latest())
+        return queues.latestTopology()
                 .thenCompose(seen -> seen.find(exchange) == null || seen.isOpen(exchange)
                         ? CompletableFuture.completedStage(seen)
                         : queues.onLoop(queues.exchanges.inOrder(this::settled, queues.loop())));
@@ -81,7 +81,7 @@ record TopologyChanges(Queues queues) {
             return change(topology -> queues.findAll(isEarlier)
                             .thenApply(names -> names.isEmpty() ? Topology.listDirect() : Map.of()))
                     .thenCompose(stored -> exchanges.announce())
-                    .thenCompose(known -> queues.onLoop(exchanges.latest()));
+                    .thenCompose(known -> queues.latestTopology());
         });
     }
 
@@ -126,7 +126,7 @@ record TopologyChanges(Queues queues) {
         if (sources.isEmpty()) {
             return CompletableFuture.completedStage(null);
         }
-        return queues.onLoop(queues.exchanges.latest())
+        return queues.latestTopology()
                 .thenCompose(seen -> Stages.all(sources.stream()
                         .filter(name -> isAutoDelete(seen, name))
                         .map(name -> delete(

@@ -113,14 +113,9 @@ public final class Addresses {
                 .toList();
     }
 
-    /** Whether a topic or filter belongs to {@code amq.topic}. */
-    public static boolean isOfDevices(String topic) {
-        return ExchangeTopics.isOfDevices(topic);
-    }
-
     /** The key of a topic in its exchange. It can be too long for a short string. */
     static String routingKeyOf(String topic) {
-        if (isOfDevices(topic)) {
+        if (ExchangeTopics.isOfDevices(topic)) {
             return deviceKeyOf(topic);
         }
         return PercentEscapes.unescape(ExchangeTopics.levelsIn(topic).replace('/', '.'));
@@ -141,7 +136,7 @@ public final class Addresses {
             return null;
         }
         String topic = responseTopic.value();
-        String queue = isOfDevices(topic) ? "" : routingKeyOf(topic);
+        String queue = ExchangeTopics.isOfDevices(topic) ? "" : routingKeyOf(topic);
         boolean isPlainQueue = !queue.isEmpty() && queue.indexOf('/') < 0 && !queue.startsWith(REPLY_TOPIC);
         String key = isPlainQueue
                 ? queue
@@ -184,12 +179,12 @@ public final class Addresses {
     /** The topics of queues are exempt: they are the Response Topics of services. */
     private static boolean isInOtherExchange(TopicName topic) {
         String target = DelayedTopic.targetOf(topic).value();
-        return !isOfDevices(target) && !target.startsWith(QUEUES);
+        return !ExchangeTopics.isOfDevices(target) && !target.startsWith(QUEUES);
     }
 
     private static TopicFilter deviceFilter(String text) {
         TopicFilter filter = new TopicFilter(text);
-        if (!isOfDevices(text)) {
+        if (!ExchangeTopics.isOfDevices(text)) {
             throw otherExchange();
         }
         String fault = filter.isShared() || ReplayFilter.isOne(text)

@@ -6,6 +6,7 @@ import com.rabbitmq.client.impl.LongStringHelper;
 import io.netty.buffer.ByteBufUtil;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.topic.ExchangeTopics;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
@@ -28,7 +29,7 @@ final class DeliveredProperties {
         if (original == null) {
             return new DeliveredProperties().converted(message, id, nowMillis);
         }
-        return Addresses.isOfDevices(message.topic().value())
+        return ExchangeTopics.isOfDevices(message.topic().value())
                 ? new DeliveredProperties().withOrigin(original, message)
                 : original;
     }
@@ -60,7 +61,7 @@ final class DeliveredProperties {
         // Frameworks answer with the rights of the service, so a device must not direct them to a queue.
         if (from.responseTopic() != null
                 && (message.publisher() == null
-                        || Addresses.isOfDevices(from.responseTopic().value()))) {
+                        || ExchangeTopics.isOfDevices(from.responseTopic().value()))) {
             to.replyTo(Addresses.replyToOf(from.responseTopic()));
             add(Headers.REPLY_TOPIC, Addresses.replyKeyOf(from.responseTopic()));
         }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.internal.topic.AmqpProperty;
+import org.apache.rocketmq.mqtt.common.internal.topic.ExchangeTopics;
 import org.apache.rocketmq.mqtt.common.model.MqttText;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -66,7 +67,7 @@ final class PublishedProperties {
             }
         });
         // In other exchanges, the property also tells a service's message from a device's, which gets more headers.
-        if (!Addresses.isOfDevices(topic.value()) || !hasOnlyMqttProperties() || !areAllHeaders(users)) {
+        if (!ExchangeTopics.isOfDevices(topic.value()) || !hasOnlyMqttProperties() || !areAllHeaders(users)) {
             users.add(new UserProperty(AmqpProperty.NAME, OriginalProperties.encode(withoutReceiptRequest())));
         }
         String type = sent.getContentType();
@@ -98,7 +99,7 @@ final class PublishedProperties {
         int size = 0;
         for (UserProperty each : users) {
             Object value = headers.get(each.name());
-            if (!(value instanceof LongString || value instanceof String)) {
+            if (!HeaderValues.isText(value)) {
                 return false;
             }
             size += DeliveredProperties.sizeOf(each.name(), each.value());

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.amqp.mapping;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.topic.ExchangeTopics;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 
 /**
@@ -61,7 +62,9 @@ public record RoutingKeys(List<String> keys, List<TopicName> copies) {
             throw new IllegalArgumentException("a key in CC or BCC is too long (expected: at most 255 bytes)");
         }
         TopicName topic = Addresses.topicOf(exchange, key);
-        if (exchange.equals(Addresses.TOPIC_EXCHANGE) ? topic.isReserved() : Addresses.isOfDevices(topic.value())) {
+        if (exchange.equals(Addresses.TOPIC_EXCHANGE)
+                ? topic.isReserved()
+                : ExchangeTopics.isOfDevices(topic.value())) {
             throw new IllegalArgumentException(
                     "CC or BCC with the special key '" + key + "' (expected: a message of its own)");
         }

@@ -43,12 +43,9 @@ public final class Users {
 
     /** Checks a user like a line of a file. @throws IllegalArgumentException if it is not valid */
     public static void check(String name, PasswordHash hash) {
-        String fault = nameFault(name);
-        if (fault != null) {
-            throw new IllegalArgumentException("user name: " + fault);
-        }
+        refuseName(nameFault(name));
         if (hash.scram() != null) {
-            checkScramName(name);
+            refuseName(scramNameFault(name));
         }
     }
 
@@ -88,7 +85,7 @@ public final class Users {
                 first = first == null ? hash : first;
                 ScramKeys scram = hash.scram();
                 if (scram != null) {
-                    checkScramName(name);
+                    refuseName(scramNameFault(name));
                     firstScram = firstScram == null ? scram : firstScram;
                 }
             } catch (IllegalArgumentException e) {
@@ -108,10 +105,7 @@ public final class Users {
             throw new IllegalArgumentException("no user name (expected: user:hash)");
         }
         String name = line.substring(0, colon);
-        String fault = nameFault(name);
-        if (fault != null) {
-            throw new IllegalArgumentException("user name: " + fault);
-        }
+        refuseName(nameFault(name));
         return name;
     }
 
@@ -133,8 +127,7 @@ public final class Users {
                 : "contains characters that SCRAM replaces (expected: normal form NFKC, without invisible characters)";
     }
 
-    private static void checkScramName(String name) {
-        String fault = scramNameFault(name);
+    private static void refuseName(@Nullable String fault) {
         if (fault != null) {
             throw new IllegalArgumentException("user name: " + fault);
         }

@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,10 +92,7 @@ public final class BridgeTarget implements ForwardTarget {
             boolean wasSound = next.wasEndedByMessage() || services.host().nanos() - begin > STABLE.toNanos();
             failures = next.wasReady() && wasSound ? 0 : failures;
             if (!isStopped) {
-                Future<?> unused = loop.schedule(
-                        () -> connect(claim, progress, isResumed),
-                        PAUSES.pauseMillis(failures++),
-                        TimeUnit.MILLISECONDS);
+                Timers.after(loop, PAUSES.pauseMillis(failures++), () -> connect(claim, progress, isResumed));
             }
         });
     }

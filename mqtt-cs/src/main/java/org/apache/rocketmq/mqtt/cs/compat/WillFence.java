@@ -2,13 +2,11 @@
 package org.apache.rocketmq.mqtt.cs.compat;
 
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -20,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.Ports;
+import org.apache.rocketmq.mqtt.cs.Timers;
 
 /**
  * Decides whether this node may still store a will. A store that {@linkplain Wills#isFencing fences} knows that. With
@@ -63,7 +62,7 @@ public final class WillFence {
         CompletionStage<Void> unused = isFenced
                 ? stored.thenRun(forget)
                 : ended.thenRun(() -> {
-                    Future<?> unusedTimer = loop.schedule(forget, DISCARD_MEMORY.toMillis(), TimeUnit.MILLISECONDS);
+                    Timers.after(loop, DISCARD_MEMORY.toMillis(), forget);
                 });
     }
 

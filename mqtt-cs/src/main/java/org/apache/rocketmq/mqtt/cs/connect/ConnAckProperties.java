@@ -14,18 +14,9 @@ import org.apache.rocketmq.mqtt.cs.codec.Property;
 import org.jspecify.annotations.Nullable;
 
 /** Tells an MQTT 5.0 client in the CONNACK what differs from its request, and which limits apply (section 3.2.2.3). */
-final class ConnAckProperties {
-
+record ConnAckProperties(ConnectSettings settings, Permissions permissions) {
     /** Topics under this level and the client's id are proposed for responses. */
     private static final String RESPONSES = "response/";
-
-    private final ConnectSettings settings;
-    private final Permissions permissions;
-
-    ConnAckProperties(ConnectSettings settings, Permissions permissions) {
-        this.settings = settings;
-        this.permissions = permissions;
-    }
 
     /** The session expiry that the store uses for a request: not longer than it keeps any session. */
     long expirySeconds(Connect connect) {

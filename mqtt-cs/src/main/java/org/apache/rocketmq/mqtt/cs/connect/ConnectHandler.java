@@ -32,6 +32,7 @@ import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.access.Refusal;
 import org.apache.rocketmq.mqtt.cs.codec.Dialect;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
@@ -135,14 +136,8 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void setTimeout(long nanos) {
-        cancelTimeout();
+        Timers.cancel(timeout);
         timeout = loop.executor().schedule(this::timedOut, nanos, TimeUnit.NANOSECONDS);
-    }
-
-    private void cancelTimeout() {
-        if (timeout != null) {
-            timeout.cancel(false);
-        }
     }
 
     @Override
@@ -582,7 +577,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         if (result == Result.CONNECTION_LOST) {
             ticket.clientLeft();
         }
-        cancelTimeout();
+        Timers.cancel(timeout);
         if (login != null) {
             login.end();
         }
@@ -627,7 +622,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         end(Result.CONNECTION_LOST, "");
-        cancelTimeout();
+        Timers.cancel(timeout);
     }
 
     @Override

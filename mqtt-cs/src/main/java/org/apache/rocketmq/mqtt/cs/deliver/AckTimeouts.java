@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,9 +127,7 @@ final class AckTimeouts {
     }
 
     void close() {
-        if (timer != null) {
-            timer.cancel(false);
-        }
+        Timers.cancel(timer);
     }
 
     private void check() {

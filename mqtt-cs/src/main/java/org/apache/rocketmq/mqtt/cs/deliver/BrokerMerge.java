@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.internal.port.LogCuts;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
 import org.apache.rocketmq.mqtt.cs.deliver.position.PositionHeap;
 import org.jspecify.annotations.Nullable;
@@ -484,8 +485,6 @@ final class BrokerMerge extends MessageSource {
     }
 
     void close() {
-        if (timer != null) {
-            timer.cancel(false);
-        }
+        Timers.cancel(timer);
     }
 }

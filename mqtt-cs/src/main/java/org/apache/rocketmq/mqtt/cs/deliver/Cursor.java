@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Passed;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.position.EarlyScan;
 import org.apache.rocketmq.mqtt.cs.deliver.position.FetchedMessages;
 import org.apache.rocketmq.mqtt.cs.deliver.position.PositionHeap;
@@ -575,9 +576,7 @@ final class Cursor {
 
     void close() {
         state = State.CLOSED;
-        if (retry != null) {
-            retry.cancel(false);
-        }
+        Timers.cancel(retry);
         dropSlice();
         setBehind(false);
     }

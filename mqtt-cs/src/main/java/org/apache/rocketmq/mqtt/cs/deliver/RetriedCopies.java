@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Future;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.position.SentAhead;
 import org.jspecify.annotations.Nullable;
 
@@ -97,9 +98,7 @@ final class RetriedCopies {
     }
 
     void cancelDelay() {
-        if (delay != null) {
-            delay.cancel(false);
-            delay = null;
-        }
+        Timers.cancel(delay);
+        delay = null;
     }
 }

@@ -8,19 +8,10 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
 
 /** Reports each message that the store has moved to a dead-letter queue. Safe for any thread. */
-public final class DeadLetterReporter implements RetryStore {
-
-    private final RetryStore store;
-    private final Listener listener;
-
+public record DeadLetterReporter(RetryStore store, Listener listener) implements RetryStore {
     @FunctionalInterface
     public interface Listener {
         void buried(ClientId client, DeadLetter event);
-    }
-
-    public DeadLetterReporter(RetryStore store, Listener listener) {
-        this.store = store;
-        this.listener = listener;
     }
 
     @Override

@@ -10,8 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
 import org.apache.rocketmq.mqtt.common.internal.forward.Answer;
@@ -36,6 +34,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.Outlet;
@@ -218,7 +217,7 @@ final class ForwardOutlet implements Outlet {
     }
 
     private void buryAfter(long millis) {
-        Future<?> unused = loop.executor().schedule(this::bury, millis, TimeUnit.MILLISECONDS);
+        Timers.after(loop.executor(), millis, this::bury);
     }
 
     private void bury() {

@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
@@ -192,9 +193,7 @@ final class ForwardSession extends ClientlessSession {
             return;
         }
         commit();
-        if (commits != null) {
-            commits.cancel(false);
-        }
+        Timers.cancel(commits);
         if (outlet != null && delivery != null) {
             outlet.close();
             delivery.close();

@@ -4,8 +4,6 @@ package org.apache.rocketmq.mqtt.cs.forward;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
@@ -14,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.state.Forward;
 import org.apache.rocketmq.mqtt.common.port.Duties.Duty;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.jspecify.annotations.Nullable;
 
@@ -97,8 +96,7 @@ final class Forwarder implements Duty {
     private void ended(boolean hasFailed) {
         session = null;
         if (!loop.executor().isShuttingDown()) {
-            Future<?> unused =
-                    loop.executor().schedule(this::update, hasFailed ? RESTART_MILLIS : 0, TimeUnit.MILLISECONDS);
+            Timers.after(loop.executor(), hasFailed ? RESTART_MILLIS : 0, this::update);
         }
     }
 

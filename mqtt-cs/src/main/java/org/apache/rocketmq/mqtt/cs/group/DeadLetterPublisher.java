@@ -10,14 +10,13 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueuePolicy;
-import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
+import org.apache.rocketmq.mqtt.common.internal.store.LeasedAttempt;
 import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -29,6 +28,7 @@ import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
@@ -231,14 +231,7 @@ final class DeadLetterPublisher {
         RetainedStore.Origin origin =
                 new RetainedStore.Origin.Backend(loop.host().millis());
         return Stages.all(messages.stream()
-                .map(each -> loop.ofQueues()
-                        .store()
-                        .store(
-                                each,
-                                origin,
-                                new Attempt(keyOf(letter, each), letter.mayBeStored, begunAt),
-                                null,
-                                author))
+                .map(each -> loop.ofQueues().store().store(each, origin, attempt(letter, each, begunAt), null, author))
                 .toList());
     }
 
@@ -254,45 +247,11 @@ final class DeadLetterPublisher {
         return "dead-letter/" + UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private final class Attempt implements PublishStore.Attempt {
-        private final String key;
-        private final boolean mayBeStored;
-        private final long receivedAt;
-        private volatile boolean isWithdrawn;
-
-        Attempt(String key, boolean mayBeStored, long receivedAt) {
-            this.key = key;
-            this.mayBeStored = mayBeStored;
-            this.receivedAt = receivedAt;
-        }
-
-        @Override
-        public String key() {
-            return key;
-        }
-
-        @Override
-        public boolean mayBeStored() {
-            return mayBeStored;
-        }
-
-        @Override
-        public long receivedAt() {
-            return receivedAt;
-        }
-
-        @Override
-        public boolean getAsBoolean() {
-            if (isClosed || !loop.ports().nodes().isLeaseSure()) {
-                isWithdrawn = true;
-            }
-            return !isWithdrawn;
-        }
-
-        @Override
-        public void finished() {
-            // the batch learns it from the stage
-        }
+    /** The permission ends for good when the queue is closed or the lease is in doubt. */
+    private LeasedAttempt attempt(Letter letter, Message message, long begunAt) {
+        BooleanSupplier isHolder = () -> !isClosed && loop.ports().nodes().isLeaseSure();
+        return new LeasedAttempt(
+                keyOf(letter, message), letter.mayBeStored, begunAt, LeasedAttempt.untilFirstDoubt(isHolder));
     }
 
     private void endBatch(List<Letter> batch, List<CompletableFuture<Void>> stored) {
@@ -318,8 +277,7 @@ final class DeadLetterPublisher {
         if (again.isEmpty()) {
             sendBatch();
         } else if (!loop.executor().isShuttingDown()) {
-            Future<?> unused =
-                    loop.executor().schedule(this::sendBatch, RETRIES.pauseMillis(failures++), TimeUnit.MILLISECONDS);
+            Timers.after(loop.executor(), RETRIES.pauseMillis(failures++), this::sendBatch);
         }
     }
 

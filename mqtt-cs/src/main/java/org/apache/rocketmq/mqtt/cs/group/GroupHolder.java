@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
@@ -300,9 +301,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         dispatcher.close();
         setUsedElsewhere(false);
         rules.close();
-        if (timer != null) {
-            timer.cancel(false);
-        }
+        Timers.cancel(timer);
     }
 
     private void run(Runnable task) {
@@ -475,10 +474,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         if (closed || (!isStoring && (millisLeft <= 0 || isIdle))) {
             then.run();
         } else {
-            Future<?> unused = executor.schedule(
-                    () -> finish(stored, then, millisLeft - FINISH_CHECK_MILLIS),
-                    FINISH_CHECK_MILLIS,
-                    TimeUnit.MILLISECONDS);
+            Timers.after(executor, FINISH_CHECK_MILLIS, () -> finish(stored, then, millisLeft - FINISH_CHECK_MILLIS));
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -69,7 +70,7 @@ final class GroupPeers {
                         .toCompletableFuture());
             }
         }
-        CompletableFuture<Void> unused = CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
+        CompletionStage<Void> unused = Stages.all(answers)
                 .thenRun(() ->
                         found.complete(new SearchResult(null, answers.stream().anyMatch(CompletableFuture::join))));
         return found;

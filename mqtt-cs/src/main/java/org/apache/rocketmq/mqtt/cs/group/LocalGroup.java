@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
@@ -147,7 +147,7 @@ public final class LocalGroup implements SharedGroup {
     }
 
     private void searchAfter(long millis) {
-        Future<?> unused = loop.executor().schedule(this::search, millis, TimeUnit.MILLISECONDS);
+        Timers.after(loop.executor(), millis, this::search);
     }
 
     /** @param node the gateway that holds the group; null if none does */

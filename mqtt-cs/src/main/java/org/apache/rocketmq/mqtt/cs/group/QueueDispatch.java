@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueuePolicy;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -139,8 +140,6 @@ final class QueueDispatch implements DispatchRules {
 
     /** Stops the timer. */
     void close() {
-        if (timer != null) {
-            timer.cancel(false);
-        }
+        Timers.cancel(timer);
     }
 }

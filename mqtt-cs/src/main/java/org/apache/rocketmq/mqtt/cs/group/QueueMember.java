@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
@@ -220,11 +221,10 @@ public final class QueueMember implements GroupMember {
                                 result.complete(answer);
                             } else {
                                 LOG.debug("group={} request={} is repeated", group.name(), request, fault);
-                                Future<?> unusedTimer = loop.executor()
-                                        .schedule(
-                                                () -> attempt(number, request, result),
-                                                GroupAnswer.WAIT_MILLIS,
-                                                TimeUnit.MILLISECONDS);
+                                Timers.after(
+                                        loop.executor(),
+                                        GroupAnswer.WAIT_MILLIS,
+                                        () -> attempt(number, request, result));
                             }
                         },
                         loop.executor());

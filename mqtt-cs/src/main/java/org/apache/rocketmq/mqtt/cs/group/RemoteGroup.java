@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.Expiry;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
@@ -159,9 +160,7 @@ final class RemoteGroup implements GroupConnection {
     }
 
     private void syncAfter(long millis) {
-        if (timer != null) {
-            timer.cancel(false);
-        }
+        Timers.cancel(timer);
         timer = loop.executor().schedule(this::sync, millis, TimeUnit.MILLISECONDS);
     }
 
@@ -260,8 +259,7 @@ final class RemoteGroup implements GroupConnection {
                             remote.messages.release(source);
                             remote.unread.add(new Answer(remote.number, Reason.UNSENT, entry));
                             if (remote.unread.size() == 1) {
-                                Future<?> unused = loop.executor()
-                                        .schedule(() -> giveBack(remote), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                                Timers.after(loop.executor(), RETRY_MILLIS, () -> giveBack(remote));
                             }
                         }
                         return null;
@@ -408,8 +406,6 @@ final class RemoteGroup implements GroupConnection {
     public void close() {
         closed = true;
         members.values().forEach(remote -> remote.messages.close());
-        if (timer != null) {
-            timer.cancel(false);
-        }
+        Timers.cancel(timer);
     }
 }

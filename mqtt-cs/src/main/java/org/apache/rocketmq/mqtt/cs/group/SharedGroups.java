@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -105,13 +104,10 @@ public final class SharedGroups {
 
     /** Gives up the groups that other gateways need. To be called when the last client has left this one. */
     public CompletionStage<Void> close() {
-        List<CompletableFuture<Void>> closing = new ArrayList<>();
-        for (Entry each : groups.values()) {
-            closing.add(each.group.close().toCompletableFuture());
-        }
+        List<CompletionStage<Void>> closing =
+                groups.values().stream().map(each -> each.group.close()).toList();
         // until then, the answers of members on other gateways must reach their groups
-        return CompletableFuture.allOf(closing.toArray(new CompletableFuture<?>[0]))
-                .thenRun(groups::clear);
+        return Stages.all(closing).thenRun(groups::clear);
     }
 
     private long sum(ToLongFunction<GroupStatus> figure) {

@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas.Demand;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.TokenBucket;
 import org.jspecify.annotations.Nullable;
 
@@ -205,10 +206,8 @@ public final class SharedRate {
     }
 
     private synchronized List<CompletableFuture<Void>> takeServed() {
-        if (timer != null) {
-            timer.cancel(false);
-            timer = null;
-        }
+        Timers.cancel(timer);
+        timer = null;
         long now = host.nanos();
         List<Publisher> resumed = new ArrayList<>();
         List<CompletableFuture<Void>> pauses = new ArrayList<>();

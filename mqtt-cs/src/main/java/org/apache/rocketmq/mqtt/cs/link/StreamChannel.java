@@ -3,18 +3,14 @@ package org.apache.rocketmq.mqtt.cs.link;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.AbstractChannel;
-import io.netty.channel.ChannelConfig;
-import io.netty.channel.ChannelMetadata;
 import io.netty.channel.ChannelOutboundBuffer;
-import io.netty.channel.ChannelPromise;
-import io.netty.channel.DefaultChannelConfig;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import org.apache.rocketmq.mqtt.common.model.Network;
+import org.apache.rocketmq.mqtt.cs.AcceptedChannel;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
@@ -27,15 +23,14 @@ import org.jspecify.annotations.Nullable;
  * credit, so writability works as with a socket. Runs on the event loop of its link.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // closing cannot fail
-final class StreamChannel extends AbstractChannel implements FrontConnection, LinkOutput.Sender {
-    private static final ChannelMetadata METADATA = new ChannelMetadata(false);
+final class StreamChannel extends AcceptedChannel implements FrontConnection, LinkOutput.Sender {
 
     private final FrontLink link;
     private final int stream;
     private final int port;
     private final String address;
     private final int heldMillis;
-    private final ChannelConfig config = new DefaultChannelConfig(this);
+
     private final UnreadBytes unread;
 
     /** Netty hides this buffer before it calls {@link #doClose}. */
@@ -52,7 +47,7 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
     private volatile boolean open = true;
 
     StreamChannel(FrontLink link, int stream, LinkFrame.Open frame, BufferLimit budget, ByteBufAllocator allocator) {
-        super(null);
+        super("only a front opens streams");
         this.link = link;
         this.stream = stream;
         this.port = frame.source().port();
@@ -62,7 +57,7 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
         this.arrival = frame.handover().ticket().isEmpty() ? null : frame.handover();
         this.unread = new UnreadBytes(budget, allocator);
         unread.append(frame.unread());
-        config.setAllocator(allocator);
+        config().setAllocator(allocator);
     }
 
     /** Passes on what came with the stream, even if reading is paused: a session must know that its client has left. */
@@ -109,7 +104,7 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
 
     /** Copies the bytes, because a slice would keep the link's whole buffer in memory. */
     private void receiveData(ByteBuf bytes) {
-        if (open && config.isAutoRead() && unread.size() == 0) {
+        if (open && config().isAutoRead() && unread.size() == 0) {
             deliver(alloc().buffer(bytes.readableBytes()).writeBytes(bytes));
         } else if (!unread.append(bytes) && open) {
             fail(LinkFailure.OUT_OF_MEMORY, "too many bytes of paused clients wait");
@@ -148,10 +143,10 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
     }
 
     private void continueReading() {
-        if (config.isAutoRead()) {
+        if (config().isAutoRead()) {
             deliverUnread();
         }
-        if (config.isAutoRead() && consumed >= LinkFrame.WINDOW / 2) {
+        if (config().isAutoRead() && consumed >= LinkFrame.WINDOW / 2) {
             send(new LinkFrame.Credit(consumed));
             consumed = 0;
         }
@@ -251,23 +246,8 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
     }
 
     @Override
-    public ChannelConfig config() {
-        return config;
-    }
-
-    @Override
     public boolean isOpen() {
         return open;
-    }
-
-    @Override
-    public boolean isActive() {
-        return open;
-    }
-
-    @Override
-    public ChannelMetadata metadata() {
-        return METADATA;
     }
 
     @Override
@@ -283,25 +263,5 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
     @Override
     protected SocketAddress remoteAddress0() {
         return new InetSocketAddress(Network.addressOf(address), 0);
-    }
-
-    @Override
-    protected void doBind(SocketAddress local) {
-        throw new UnsupportedOperationException("only a front opens streams");
-    }
-
-    @Override
-    protected void doDisconnect() {
-        close();
-    }
-
-    @Override
-    protected AbstractUnsafe newUnsafe() {
-        return new AbstractUnsafe() {
-            @Override
-            public void connect(SocketAddress remote, SocketAddress local, ChannelPromise promise) {
-                promise.setFailure(new UnsupportedOperationException("only a front opens streams"));
-            }
-        };
     }
 }

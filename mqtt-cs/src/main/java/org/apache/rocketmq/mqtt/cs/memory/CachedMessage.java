@@ -2,12 +2,10 @@
 package org.apache.rocketmq.mqtt.cs.memory;
 
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Future;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget.Use;
@@ -15,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,10 +102,8 @@ public final class CachedMessage {
                         then.run();
                     } else {
                         LOG.debug("source={} cannot be read again yet", source, fault);
-                        Future<?> unusedTimer = loop.schedule(
-                                () -> read(loop, isWanted, then, failures + 1),
-                                RETRIES.pauseMillis(failures),
-                                TimeUnit.MILLISECONDS);
+                        Timers.after(
+                                loop, RETRIES.pauseMillis(failures), () -> read(loop, isWanted, then, failures + 1));
                     }
                 }));
     }

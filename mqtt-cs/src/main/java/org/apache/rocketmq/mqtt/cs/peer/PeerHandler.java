@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.peer.PeerMeters.Rejection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,15 +57,9 @@ abstract class PeerHandler extends ChannelInboundHandlerAdapter {
     /** Allows large frames, and calls {@link #checkSilence} at this interval. */
     final void completeHandshake(long nanos) {
         decoder.allowLargeFrames();
-        stopTimer();
+        Timers.cancel(timer);
         timer = channel.eventLoop()
                 .scheduleWithFixedDelay(() -> checkSilence(now() - lastReadAt), nanos, nanos, TimeUnit.NANOSECONDS);
-    }
-
-    private void stopTimer() {
-        if (timer != null) {
-            timer.cancel(false);
-        }
     }
 
     final long now() {
@@ -96,7 +91,7 @@ abstract class PeerHandler extends ChannelInboundHandlerAdapter {
     private void endOnce() {
         if (!ended) {
             ended = true;
-            stopTimer();
+            Timers.cancel(timer);
             end();
         }
     }

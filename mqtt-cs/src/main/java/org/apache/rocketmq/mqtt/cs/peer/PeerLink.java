@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.host.HostName;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -20,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.peer.PeerMeters.Failure;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -145,14 +145,13 @@ final class PeerLink {
         openLater();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored")
     private void openLater() {
         if (closed || context.loop().isShuttingDown()) {
             return;
         }
         long jitter = pauseMillis / 2;
         long millis = pauseMillis - jitter + context.random().nextLong(jitter + 1);
-        context.loop().schedule(this::open, millis, TimeUnit.MILLISECONDS);
+        Timers.after(context.loop(), millis, this::open);
         pauseMillis = Math.min(pauseMillis * 2, MAX_PAUSE_MILLIS);
     }
 

@@ -2,13 +2,9 @@
 package org.apache.rocketmq.mqtt.cs.quic;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.AbstractChannel;
-import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelMetadata;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
-import io.netty.channel.DefaultChannelConfig;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
@@ -20,6 +16,7 @@ import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
+import org.apache.rocketmq.mqtt.cs.AcceptedChannel;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Runs on the event loop of its connection, which {@link ClosingConnections} takes over at the end.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure shows as the end of the input
-final class ClientChannel extends AbstractChannel implements DuplexChannel {
-
-    private static final ChannelMetadata METADATA = new ChannelMetadata(false);
+final class ClientChannel extends AcceptedChannel implements DuplexChannel {
 
     /** The stream gets one piece at a time, so that the bytes of a slow client stay in the outbound buffer. */
     private static final int PIECE_BYTES = 16 << 10;
@@ -46,7 +41,6 @@ final class ClientChannel extends AbstractChannel implements DuplexChannel {
     private final ReadPace pace;
     private final SocketAddress local;
     private final SocketAddress remote;
-    private final ChannelConfig config = new DefaultChannelConfig(this);
 
     /** Netty hides this buffer before it calls {@link #doClose}. */
     private final ChannelOutboundBuffer unsent = unsafe().outboundBuffer();
@@ -60,7 +54,7 @@ final class ClientChannel extends AbstractChannel implements DuplexChannel {
     private volatile boolean isOpen = true;
 
     ClientChannel(QuicChannel connection, ClosingConnections closing, Semaphore spareWindows) {
-        super(null);
+        super("only a client opens connections");
         this.connection = connection;
         this.closing = closing;
         this.pace = new ReadPace(connection.eventLoop().ticker()::nanoTime, this::roundTripNanos, spareWindows);
@@ -220,23 +214,8 @@ final class ClientChannel extends AbstractChannel implements DuplexChannel {
     }
 
     @Override
-    public ChannelConfig config() {
-        return config;
-    }
-
-    @Override
     public boolean isOpen() {
         return isOpen;
-    }
-
-    @Override
-    public boolean isActive() {
-        return isOpen;
-    }
-
-    @Override
-    public ChannelMetadata metadata() {
-        return METADATA;
     }
 
     @Override
@@ -252,25 +231,5 @@ final class ClientChannel extends AbstractChannel implements DuplexChannel {
     @Override
     protected SocketAddress remoteAddress0() {
         return remote;
-    }
-
-    @Override
-    protected void doBind(SocketAddress address) {
-        throw new UnsupportedOperationException("only a client opens connections");
-    }
-
-    @Override
-    protected void doDisconnect() {
-        close();
-    }
-
-    @Override
-    protected AbstractUnsafe newUnsafe() {
-        return new AbstractUnsafe() {
-            @Override
-            public void connect(SocketAddress to, SocketAddress from, ChannelPromise promise) {
-                promise.setFailure(new UnsupportedOperationException("only a client opens connections"));
-            }
-        };
     }
 }

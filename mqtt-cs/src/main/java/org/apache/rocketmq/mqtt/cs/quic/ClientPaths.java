@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,7 +79,7 @@ final class ClientPaths extends ChannelInboundHandlerAdapter {
     public void handlerAdded(ChannelHandlerContext ctx) {
         add((InetSocketAddress) Objects.requireNonNull(connection.remoteSocketAddress()));
         connection.closeFuture().addListener(closed -> {
-            stopRepeating();
+            Timers.cancel(nextRepeat);
             socket.moving.remove(this);
             lastDatagrams.keySet().forEach(address -> socket.forget(address, this));
         });
@@ -94,7 +95,7 @@ final class ClientPaths extends ChannelInboundHandlerAdapter {
             addressChanges.increment();
             LOG.debug("a client continues at {}", present);
             add(present);
-            stopRepeating();
+            Timers.cancel(nextRepeat);
             if (statistics(connection).size() < MAX_ADDRESSES) {
                 repeat(present, 0, counts());
             } else {
@@ -157,12 +158,6 @@ final class ClientPaths extends ChannelInboundHandlerAdapter {
     private void close(InetSocketAddress present, String reason) {
         LOG.info("remote={} is closed: {}", present, reason);
         closing.close(connection);
-    }
-
-    private void stopRepeating() {
-        if (nextRepeat != null) {
-            nextRepeat.cancel(false);
-        }
     }
 
     private Counts counts() {

@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Slices;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
 import org.apache.rocketmq.mqtt.cs.compat.Formats;
@@ -356,9 +357,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
-        if (confirmation != null) {
-            confirmation.cancel(false);
-        }
+        Timers.cancel(confirmation);
         endAttempt();
     }
 

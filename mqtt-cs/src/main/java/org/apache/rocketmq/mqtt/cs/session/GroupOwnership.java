@@ -12,14 +12,7 @@ import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
 import org.jspecify.annotations.Nullable;
 
 /** Claims the session of a shared group like that of a client: it is taken over, released and expires in the same way. */
-final class GroupOwnership implements GroupClaim {
-
-    private final SessionOwnership ownership;
-
-    private GroupOwnership(SessionOwnership ownership) {
-        this.ownership = ownership;
-    }
-
+record GroupOwnership(SessionOwnership ownership) implements GroupClaim {
     /** For a shared group that runs on an event loop. */
     static GroupServices servicesOf(EventLoopServices loop) {
         NodeServices node = loop.node();

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -31,6 +30,7 @@ import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.DrainPace;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
 import org.apache.rocketmq.mqtt.cs.access.RuleChange;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
@@ -38,19 +38,13 @@ import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
 import org.apache.rocketmq.mqtt.cs.session.publish.PublishRate;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the connected clients of this node to operators, and disconnects them. Costs nothing while it is not used. */
-public final class LocalClients implements ConnectedClients, RulesOfClients {
-
+/**
+ * Shows the connected clients of this node to operators, and disconnects them. Costs nothing while it is not used.
+ *
+ * @param loop repeats requests to the metadata
+ */
+public record LocalClients(NodeServices node, EventExecutor loop) implements ConnectedClients, RulesOfClients {
     private static final long PREVIEW_NANOS = TimeUnit.SECONDS.toNanos(15);
-
-    private final NodeServices node;
-    private final EventExecutor loop;
-
-    /** @param loop repeats requests to the metadata */
-    public LocalClients(NodeServices node, EventExecutor loop) {
-        this.node = node;
-        this.loop = loop;
-    }
 
     @Override
     public long count() {
@@ -225,7 +219,7 @@ public final class LocalClients implements ConnectedClients, RulesOfClients {
                         slot.owner() instanceof ChannelOwner owner && !(owner.channel() instanceof FrontConnection))
                 .limit(batch)
                 .forEach(slot -> slot.owner().end(EndRequest.STOP));
-        Future<?> unused = loop.schedule(() -> disconnectSome(isWanted), DrainPace.PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        Timers.after(loop, DrainPace.PAUSE_MILLIS, () -> disconnectSome(isWanted));
     }
 
     @Override

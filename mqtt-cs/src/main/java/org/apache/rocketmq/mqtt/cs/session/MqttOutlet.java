@@ -25,35 +25,20 @@ import org.apache.rocketmq.mqtt.cs.memory.ClientOutput;
 import org.apache.rocketmq.mqtt.cs.session.connection.ClientRights;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the messages of one client to its channel, as packets of its version of MQTT. Event loop only. */
-public final class MqttOutlet implements Outlet {
-
-    private final Channel channel;
-    private final ClientOutput output;
-    private final FrameCache frames;
-    private final @Nullable PublishEncoder encoder;
-    private final boolean bridge;
-    private final ClientRights rights;
-
-    /**
-     * @param encoder for a client of MQTT 5.0; null for MQTT 3.x
-     * @param bridge whether the client of MQTT 3.x is a bridge from another server
-     */
-    public MqttOutlet(
-            Channel channel,
-            ClientOutput output,
-            FrameCache frames,
-            @Nullable PublishEncoder encoder,
-            boolean bridge,
-            ClientRights rights) {
-        this.channel = channel;
-        this.output = output;
-        this.frames = frames;
-        this.encoder = encoder;
-        this.bridge = bridge;
-        this.rights = rights;
-    }
-
+/**
+ * Writes the messages of one client to its channel, as packets of its version of MQTT. Event loop only.
+ *
+ * @param encoder for a client of MQTT 5.0; null for MQTT 3.x
+ * @param bridge whether the client of MQTT 3.x is a bridge from another server
+ */
+public record MqttOutlet(
+        Channel channel,
+        ClientOutput output,
+        FrameCache frames,
+        @Nullable PublishEncoder encoder,
+        boolean bridge,
+        ClientRights rights)
+        implements Outlet {
     /**
      * The rules of the client's version. MQTT 5.0 forbids to send a message again on the same connection
      * [MQTT5-4.4.0-1], and to exceed the Receive Maximum [MQTT5-3.3.4-9].

@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.cs.Slices;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Subscribe;
 import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
@@ -153,8 +154,6 @@ final class PendingSubscribe {
     }
 
     void cancelTimeout() {
-        if (timeout != null) {
-            timeout.cancel(false);
-        }
+        Timers.cancel(timeout);
     }
 }

@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck.ReturnCode;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
@@ -301,7 +302,7 @@ final class Session {
 
     private void prepareResume(
             SubscriptionResume resumption, SessionState state, StartPoint now, Absence absence, Runnable then) {
-        if (node.subscribeChecks().memory.allows(state.subscriptions().size())) {
+        if (node.subscribeChecks().memory().allows(state.subscriptions().size())) {
             resumption.prepare(state, now, absence, () -> subscribeAutomatically(state, then));
         } else {
             refuse(SubscriptionMemory.FULL);
@@ -446,10 +447,8 @@ final class Session {
     }
 
     private void cancelStartTimeout() {
-        if (startTimeout != null) {
-            startTimeout.cancel(false);
-            startTimeout = null;
-        }
+        Timers.cancel(startTimeout);
+        startTimeout = null;
     }
 
     private void writeRefused(Throwable fault) {

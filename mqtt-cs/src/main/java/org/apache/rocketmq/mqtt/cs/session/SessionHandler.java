@@ -33,6 +33,7 @@ import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.RulesChanged;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.access.ThrottleReason;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
@@ -305,19 +306,13 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     /** Closes the connection when the client's credentials expire; never if the time is null. */
     private void closeAt(@Nullable Instant until) {
 
-        cancelCredentialsTimer();
+        Timers.cancel(credentialsTimer);
         if (until != null && !hasEnded()) {
             Instant now = node.host().instant();
             Duration left = until.isBefore(now) ? Duration.ZERO : Duration.between(now, until);
             credentialsTimer = schedule(
                     () -> closeAfterAcks(DisconnectReason.EXPIRED, "credentials were valid until " + until),
                     left.compareTo(LONGEST_DELAY) < 0 ? left : LONGEST_DELAY);
-        }
-    }
-
-    private void cancelCredentialsTimer() {
-        if (credentialsTimer != null) {
-            credentialsTimer.cancel(false);
         }
     }
 
@@ -766,7 +761,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         phase = last;
         node.meters().connections.down();
         stopReading();
-        cancelCredentialsTimer();
+        Timers.cancel(credentialsTimer);
         order.close();
         if (rateLimiter != null) {
             rateLimiter.close();

@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
@@ -63,7 +64,7 @@ final class SessionSurvey {
         }
         List<CompletableFuture<List<T>>> parts = new ArrayList<>();
         byLoop.forEach((loop, all) -> parts.add(new LoopSurvey<>(loop, all, read).begin()));
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
+        return Stages.all(parts)
                 .thenApply(done ->
                         parts.stream().flatMap(part -> part.join().stream()).toList());
     }

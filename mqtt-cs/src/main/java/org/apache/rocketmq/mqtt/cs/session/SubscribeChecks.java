@@ -28,8 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks permissions and limits before a client subscribes to a topic filter. Safe for any thread.
  */
-final class SubscribeChecks {
-
+record SubscribeChecks(Permissions permissions, int maxFilters, Sessions sessions, SubscriptionMemory memory) {
     private static final Logger LOG = LoggerFactory.getLogger(SubscribeChecks.class);
 
     /** Characters of all filters in a persistent session, which must be read before the CONNACK. */
@@ -39,19 +38,6 @@ final class SubscribeChecks {
     private static final int MAX_CHARACTERS_OF_WHOLE = 256 << 10;
 
     private static final int MAX_LOGGED = 3;
-
-    private final Permissions permissions;
-    private final int maxFilters;
-
-    private final Sessions sessions;
-    final SubscriptionMemory memory;
-
-    SubscribeChecks(Permissions permissions, int maxFilters, Sessions sessions, SubscriptionMemory memory) {
-        this.sessions = sessions;
-        this.memory = memory;
-        this.permissions = permissions;
-        this.maxFilters = maxFilters;
-    }
 
     /**
      * @param code reason code for the SUBACK

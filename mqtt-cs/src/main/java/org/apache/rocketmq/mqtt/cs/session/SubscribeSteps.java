@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.topic.GroupIds;
@@ -85,13 +86,12 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
     /** Does not wait for {@link SubscriptionResume}, which can reach this filter late in a large session. */
     private void grantWithRoute(SubscriptionState resumed) {
         resumed.step = NO_ROUTE;
-        context.connection()
-                .call(
-                        () -> context.ownRoutes()
-                                .add(resumed.filter)
-                                .thenRun(() -> context.ownRoutes().remove(resumed.filter)),
-                        added -> subscriptions.decideAll(resumed, SUCCESS),
-                        fault -> failed(resumed, fault, () -> grantWithRoute(resumed)));
+        call(
+                () -> context.ownRoutes()
+                        .add(resumed.filter)
+                        .thenRun(() -> context.ownRoutes().remove(resumed.filter)),
+                added -> subscriptions.decideAll(resumed, SUCCESS),
+                fault -> failed(resumed, fault, () -> grantWithRoute(resumed)));
     }
 
     /**
@@ -149,22 +149,17 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
         }
         ClientId group = GroupIds.of(subscription.filter);
         String thing = group == null ? subscription.filter.value() : group.value();
-        context.connection()
-                .call(
-                        () -> context.quotas()
-                                .reserve(
-                                        kind,
-                                        thing,
-                                        context.connection().client().id()),
-                        reserved -> {
-                            subscription.awaitedQuota = null;
-                            if (subscription.ended) {
-                                subscriptions.decideAll(subscription, SUCCESS);
-                            } else {
-                                start.run();
-                            }
-                        },
-                        fault -> failed(subscription, fault, () -> reserve(subscription, start)));
+        call(
+                () -> context.quotas().reserve(kind, thing, context.clientId()),
+                reserved -> {
+                    subscription.awaitedQuota = null;
+                    if (subscription.ended) {
+                        subscriptions.decideAll(subscription, SUCCESS);
+                    } else {
+                        start.run();
+                    }
+                },
+                fault -> failed(subscription, fault, () -> reserve(subscription, start)));
     }
 
     /** The queue of a filter with a route gets messages meanwhile, which other nodes would not announce to this one. */
@@ -179,16 +174,15 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
         TopicFilter topics =
                 Objects.requireNonNull(ReplayFilter.of(subscription.filter)).topics();
         subscription.step = NO_START_POINT;
-        context.connection()
-                .call(
-                        () -> context.loop().node().devices().replays().start(topics, start),
-                        from -> replay(subscription, from),
-                        fault -> {
-                            if (GatewayException.of(fault).category() == Category.REFUSED) {
-                                explain(subscription, GatewayException.plainText(fault));
-                            }
-                            failed(subscription, fault, () -> startReplay(subscription, start));
-                        });
+        call(
+                () -> context.loop().node().devices().replays().start(topics, start),
+                from -> replay(subscription, from),
+                fault -> {
+                    if (GatewayException.of(fault).category() == Category.REFUSED) {
+                        explain(subscription, GatewayException.plainText(fault));
+                    }
+                    failed(subscription, fault, () -> startReplay(subscription, start));
+                });
     }
 
     private void replay(SubscriptionState subscription, ReplayPosition from) {
@@ -197,10 +191,7 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
             if (!source.open()) {
                 context.delivery().endReplay(source);
                 subscriptions.remove(subscription);
-                explain(
-                        subscription,
-                        context.checks()
-                                .noRoomForReplay(context.connection().client().id()));
+                explain(subscription, context.checks().noRoomForReplay(context.clientId()));
                 subscriptions.decideAll(subscription, QUOTA_EXCEEDED);
                 return;
             }
@@ -227,17 +218,16 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
         subscription.startsBeforeRoute = canStartBeforeRoute(subscription.filter);
         CompletionStage<StartPoint> asked = subscription.startsBeforeRoute ? askStartPoint(subscription) : null;
         subscription.step = NO_ROUTE;
-        context.connection()
-                .call(
-                        () -> context.ownRoutes().add(subscription.filter),
-                        added -> {
-                            if (subscriptions.routeAdded(subscription)) {
-                                awaitStartPoint(subscription, asked == null ? askStartPoint(subscription) : asked);
-                            } else {
-                                subscriptions.decideAll(subscription, SUCCESS);
-                            }
-                        },
-                        fault -> failed(subscription, fault, () -> addRoute(subscription, order)));
+        call(
+                () -> context.ownRoutes().add(subscription.filter),
+                added -> {
+                    if (subscriptions.routeAdded(subscription)) {
+                        awaitStartPoint(subscription, asked == null ? askStartPoint(subscription) : asked);
+                    } else {
+                        subscriptions.decideAll(subscription, SUCCESS);
+                    }
+                },
+                fault -> failed(subscription, fault, () -> addRoute(subscription, order)));
     }
 
     /**
@@ -253,31 +243,23 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
         if (!subscription.waiting.isEmpty()) {
             joining.awaitConfirmation();
         }
-        context.connection()
-                .call(
-                        () -> group.join(joining, GroupName.orderOf(subscription.filter, order)),
-                        joined -> {
-                            context.quotas()
-                                    .adopt(
-                                            QuotaKind.GROUPS,
-                                            name.session().value(),
-                                            context.connection().client().id());
-                            if (subscription.ended || context.connection().hasInputEnded()) {
-                                joining.stop();
-                            }
-                            if (!subscription.ended) {
-                                subscription.share = joining;
-                                joining.grant(subscription.wanted);
-                                context.meters().subscriptions.up();
-                            }
-                            if (!subscription.waiting.isEmpty()) {
-                                store(
-                                        subscription,
-                                        StartPoint.EARLIEST,
-                                        () -> subscriptions.decideAll(subscription, SUCCESS));
-                            }
-                        },
-                        onFailure);
+        call(
+                () -> group.join(joining, GroupName.orderOf(subscription.filter, order)),
+                joined -> {
+                    context.quotas().adopt(QuotaKind.GROUPS, name.session().value(), context.clientId());
+                    if (subscription.ended || context.connection().hasInputEnded()) {
+                        joining.stop();
+                    }
+                    if (!subscription.ended) {
+                        subscription.share = joining;
+                        joining.grant(subscription.wanted);
+                        context.meters().subscriptions.up();
+                    }
+                    if (!subscription.waiting.isEmpty()) {
+                        store(subscription, StartPoint.EARLIEST, () -> subscriptions.decideAll(subscription, SUCCESS));
+                    }
+                },
+                onFailure);
     }
 
     /** Continues when all are known, so that the filters of a packet share a write. */
@@ -289,7 +271,7 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
                 awaitStartPoint(unrouted.get(i), points.get(i));
             }
         };
-        context.connection().call(() -> Stages.all(points), all -> next.run(), fault -> next.run());
+        call(() -> Stages.all(points), all -> next.run(), fault -> next.run());
     }
 
     private CompletionStage<StartPoint> askStartPoint(SubscriptionState subscription) {
@@ -302,12 +284,10 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
 
     private void awaitStartPoint(SubscriptionState subscription, CompletionStage<StartPoint> point) {
         subscription.step = NO_START_POINT;
-        context.connection()
-                .call(
-                        () -> point,
-                        from -> deliver(subscription, from),
-                        fault -> failed(
-                                subscription, fault, () -> awaitStartPoint(subscription, askStartPoint(subscription))));
+        call(
+                () -> point,
+                from -> deliver(subscription, from),
+                fault -> failed(subscription, fault, () -> awaitStartPoint(subscription, askStartPoint(subscription))));
     }
 
     private void deliver(SubscriptionState subscription, StartPoint point) {
@@ -342,21 +322,19 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
             subscriptions.decideAll(subscription, SUCCESS);
         } else if (subscription.routed) {
             subscription.step = NO_START_POINT;
-            context.connection()
-                    .call(
-                            () -> context.queues().routeAdded(subscription.filter),
-                            done -> subscriptions.decideAll(subscription, SUCCESS),
-                            onFailure);
+            call(
+                    () -> context.queues().routeAdded(subscription.filter),
+                    done -> subscriptions.decideAll(subscription, SUCCESS),
+                    onFailure);
         } else {
             subscription.step = NO_ROUTE;
-            context.connection()
-                    .call(
-                            () -> context.ownRoutes().add(subscription.filter),
-                            added -> {
-                                subscriptions.routeAdded(subscription);
-                                finish(subscription);
-                            },
-                            onFailure);
+            call(
+                    () -> context.ownRoutes().add(subscription.filter),
+                    added -> {
+                        subscriptions.routeAdded(subscription);
+                        finish(subscription);
+                    },
+                    onFailure);
         }
     }
 
@@ -399,7 +377,7 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
     }
 
     private void refuse(SubscriptionState subscription, String cause) {
-        context.meters().notSubscribed(context.connection().client().id(), subscription.filter, cause);
+        context.meters().notSubscribed(context.clientId(), subscription.filter, cause);
         if (subscription.isDelivering()) {
             subscriptions.withdraw(subscription);
             return;
@@ -407,5 +385,10 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
         subscriptions.remove(subscription);
         subscriptions.removeRoute(subscription);
         subscriptions.decideAll(subscription, UNSPECIFIED_ERROR);
+    }
+
+    private <T> void call(
+            Supplier<CompletionStage<T>> port, Consumer<? super T> onSuccess, Consumer<Throwable> onFailure) {
+        context.connection().call(port, onSuccess, onFailure);
     }
 }

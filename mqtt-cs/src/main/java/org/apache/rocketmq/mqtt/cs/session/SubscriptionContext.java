@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.port.SessionRoutes;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -44,5 +45,9 @@ record SubscriptionContext(
 
     Quotas quotas() {
         return loop.node().devices().quotas();
+    }
+
+    ClientId clientId() {
+        return connection.client().id();
     }
 }

@@ -122,11 +122,7 @@ final class SubscriptionResume {
         if (ReplayFilter.isOne(filter.value())) {
             subscription.replay = context.delivery().replay(subscription.wanted, ReplayPosition.ofStored(from));
             subscription.replay.resume(state.inflight());
-            context.quotas()
-                    .adopt(
-                            QuotaKind.REPLAYS,
-                            filter.value(),
-                            context.connection().client().id());
+            context.quotas().adopt(QuotaKind.REPLAYS, filter.value(), context.clientId());
             context.meters().subscriptions.up();
             return;
         }
@@ -155,7 +151,7 @@ final class SubscriptionResume {
                             fault -> {
                                 context.meters()
                                         .subscriptionDelayed(
-                                                context.connection().client().id(),
+                                                context.clientId(),
                                                 subscription.filter,
                                                 "it has no route yet: " + GatewayException.plainText(fault));
                                 Future<?> unused =

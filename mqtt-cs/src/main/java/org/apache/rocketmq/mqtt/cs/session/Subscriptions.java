@@ -306,10 +306,7 @@ final class Subscriptions {
             characters -= subscription.filter.value().length();
             countMemory();
             if (ReplayFilter.isOne(subscription.filter.value())) {
-                context.quotas()
-                        .replayEnded(
-                                subscription.filter.value(),
-                                context.connection().client().id());
+                context.quotas().replayEnded(subscription.filter.value(), context.clientId());
             }
         }
         return removed;
@@ -317,7 +314,7 @@ final class Subscriptions {
 
     private void countMemory() {
         long bytes = SubscriptionMemory.bytesOf(subscriptions.size(), characters);
-        context.checks().memory.add(bytes - countedBytes);
+        context.checks().memory().add(bytes - countedBytes);
         countedBytes = bytes;
     }
 

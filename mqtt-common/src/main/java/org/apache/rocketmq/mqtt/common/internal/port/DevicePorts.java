@@ -18,11 +18,7 @@ public record DevicePorts(
     private static final Unavailable MISSING = new Unavailable("a gateway whose parts no plug-in replaces");
 
     /** For parts that a plug-in creates with a constructor of an earlier release. Refuses everything. */
-    public static final DevicePorts NONE = new DevicePorts(MISSING, MISSING, MISSING);
-
-    public DevicePorts(Delays delays, Receipts receipts, Replays replays) {
-        this(delays, receipts, replays, ReplyProofs.local());
-    }
+    public static final DevicePorts NONE = new DevicePorts(MISSING, MISSING, MISSING, ReplyProofs.local());
 
     /** Without quotas, limits for backlogs and tenants. */
     public DevicePorts(Delays delays, Receipts receipts, Replays replays, ReplyProofs replies) {

@@ -8,22 +8,10 @@ import java.util.function.BooleanSupplier;
  * node dies or a fleet loses its links, so a store may gather them. The permission ends when the lease is in doubt,
  * because another node may get the will then. Safe for any thread.
  */
-public final class FirstWillAttempt implements PublishStore.Attempt {
-
-    private final String key;
-    private final long receivedAt;
-    private final BooleanSupplier isLeaseSure;
-    private volatile boolean hasEnded;
-
-    public FirstWillAttempt(String key, long receivedAt, BooleanSupplier isLeaseSure) {
-        this.key = key;
-        this.receivedAt = receivedAt;
-        this.isLeaseSure = isLeaseSure;
-    }
-
-    @Override
-    public String key() {
-        return key;
+public record FirstWillAttempt(String key, long receivedAt, BooleanSupplier isLeaseSure)
+        implements PublishStore.Attempt {
+    public FirstWillAttempt {
+        isLeaseSure = LeasedAttempt.untilFirstDoubt(isLeaseSure);
     }
 
     @Override
@@ -32,18 +20,7 @@ public final class FirstWillAttempt implements PublishStore.Attempt {
     }
 
     @Override
-    public long receivedAt() {
-        return receivedAt;
-    }
-
-    @Override
     public boolean getAsBoolean() {
-        if (!isLeaseSure.getAsBoolean()) {
-            hasEnded = true;
-        }
-        return !hasEnded;
+        return isLeaseSure.getAsBoolean();
     }
-
-    @Override
-    public void finished() {} // no connection waits for it
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.store;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /** An attempt that has permission while this node is sure of a lease. */
@@ -11,6 +12,14 @@ public record LeasedAttempt(String key, boolean mayBeStored, long receivedAt, Bo
         return sure.getAsBoolean();
     }
 
-    @Override
-    public void finished() {}
+    /** A permission that does not come back once it was refused. Safe for any thread. */
+    public static BooleanSupplier untilFirstDoubt(BooleanSupplier isSure) {
+        AtomicBoolean hasEnded = new AtomicBoolean();
+        return () -> {
+            if (!isSure.getAsBoolean()) {
+                hasEnded.set(true);
+            }
+            return !hasEnded.get();
+        };
+    }
 }

@@ -107,7 +107,7 @@ public final class PublishStore {
         }
 
         /** The message is stored, or the store has given up. */
-        void finished();
+        default void finished() {}
     }
 
     /** A message that is being retained. Later writers of its topic wait until it is stored or {@linkplain #abandon abandoned}. */

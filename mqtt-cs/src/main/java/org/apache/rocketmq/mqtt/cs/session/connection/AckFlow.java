@@ -17,20 +17,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
  * Handles the client's acknowledgements of messages. One with an unused packet id is late and harmless. One that does
  * not match the message in flight is a protocol violation [MQTT-4.8.0-1]. Event loop only.
  */
-public final class AckFlow {
-
-    private final ClientConnection connection;
-    private final SessionDelivery delivery;
-    private final Counter acks;
-    private final Tracer tracer;
-
-    public AckFlow(ClientConnection connection, SessionDelivery delivery, Counter acks, Tracer tracer) {
-        this.connection = connection;
-        this.delivery = delivery;
-        this.acks = acks;
-        this.tracer = tracer;
-    }
-
+public record AckFlow(ClientConnection connection, SessionDelivery delivery, Counter acks, Tracer tracer) {
     public void onPubAck(int packetId, int reasonCode) {
         if (isValid(PacketType.PUBACK, packetId)) {
             if (ReasonCode.isError(reasonCode)) {

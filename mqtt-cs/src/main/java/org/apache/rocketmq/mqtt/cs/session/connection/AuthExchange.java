@@ -20,18 +20,7 @@ import org.jspecify.annotations.Nullable;
  * One authentication with AUTH packets, at the CONNECT or in a session (MQTT 5.0 section 4.12). Event loop only; ends
  * with its last step.
  */
-public final class AuthExchange {
-
-    private final SessionOwner owner;
-    private final String method;
-    private final Exchange exchange;
-
-    private AuthExchange(SessionOwner owner, String method, Exchange exchange) {
-        this.owner = owner;
-        this.method = method;
-        this.exchange = exchange;
-    }
-
+public record AuthExchange(SessionOwner owner, String method, Exchange exchange) {
     /** Begins the exchange of a connected client. */
     public static @Nullable AuthExchange begin(
             Authenticator authenticator, SessionOwner owner, String method, Credentials credentials) {
@@ -47,10 +36,6 @@ public final class AuthExchange {
             LoginAttempt attempt) {
         Exchange exchange = QueuingAuthenticator.begin(authenticator, method, credentials, attempt);
         return exchange == null ? null : new AuthExchange(owner, method, exchange);
-    }
-
-    public String method() {
-        return method;
     }
 
     /**

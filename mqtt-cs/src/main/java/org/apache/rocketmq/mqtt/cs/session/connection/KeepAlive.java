@@ -5,6 +5,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,9 +43,7 @@ public final class KeepAlive implements Runnable {
     }
 
     public void stop() {
-        if (timer != null) {
-            timer.cancel(false);
-        }
+        Timers.cancel(timer);
     }
 
     @Override

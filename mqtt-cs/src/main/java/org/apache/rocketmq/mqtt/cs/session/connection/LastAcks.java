@@ -5,6 +5,7 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
 import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
@@ -147,8 +148,6 @@ public final class LastAcks {
 
     private void cancel() {
         isCancelled = true;
-        if (timer != null) {
-            timer.cancel(false);
-        }
+        Timers.cancel(timer);
     }
 }

@@ -5,11 +5,11 @@ import io.netty.util.concurrent.EventExecutor;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.cs.Timers;
 
 /** Wakes the connections that wait until the lease of this node is sure, one task for each. Safe for any thread. */
 public final class LeaseWaiters {
@@ -46,7 +46,7 @@ public final class LeaseWaiters {
         }
         synchronized (this) {
             if (waiting.add(task) && LeaseRenewals.of(nodes).equals(LeaseRenewals.UNTOLD)) {
-                Future<?> unused = loop.schedule(() -> wake(task), POLL_MILLIS, TimeUnit.MILLISECONDS);
+                Timers.after(loop, POLL_MILLIS, () -> wake(task));
             }
         }
         return nodes.isLeaseSure() && remove(task); // a renewal may have come in between
