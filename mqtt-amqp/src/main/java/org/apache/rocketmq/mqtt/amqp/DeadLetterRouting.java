@@ -19,7 +19,6 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.group.QueueProtocol;
 
 /** Gives queues the priorities of their messages, routes their dead letters, and waits for their publishers. Any thread. */
@@ -31,7 +30,7 @@ record DeadLetterRouting(TenantExchanges exchanges, Host host) implements QueueP
 
     @Override
     public CompletionStage<List<Message>> route(DeadLetter letter) {
-        return PortCall.invoke(() -> routed(letter, host.millis())).handle((routed, fault) -> {
+        return Stages.invoke(() -> routed(letter, host.millis())).handle((routed, fault) -> {
             if (fault == null && routed.exchange() != null) {
                 CompletionStage<Void> unused = letter.ended().thenRun(routed.onFinished());
                 for (TopicName each : routed.passedTo()) {

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.cs;
 
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.EventExecutor;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -32,7 +31,7 @@ public final class PortCall {
             Consumer<Throwable> onFailure) {
         EventExecutor loop = owner.executor();
         assert loop.inEventLoop();
-        invoke(call).whenComplete((value, fault) -> {
+        Stages.invoke(call).whenComplete((value, fault) -> {
             Runnable answer = () -> {
                 if (fault == null) {
                     onSuccess.accept(value);
@@ -55,15 +54,6 @@ public final class PortCall {
             Consumer<? super T> onSuccess,
             Consumer<Throwable> onFailure) {
         call(new ChannelOwner(channel), call, onSuccess, onFailure);
-    }
-
-    /** Calls a port. An exception from the port becomes a failed stage. */
-    public static <T> CompletionStage<T> invoke(Supplier<CompletionStage<T>> call) {
-        try {
-            return call.get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedStage(e);
-        }
     }
 
     /** Runs a task for one session. An exception, a bug in the gateway, ends this session alone. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
+import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +14,10 @@ public final class Timers {
     /** Runs a task later. Nobody can cancel it, so it must check whether it is still wanted. */
     public static void after(ScheduledExecutorService loop, long millis, Runnable task) {
         Future<?> unused = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+    }
+
+    public static void after(ScheduledExecutorService loop, Duration delay, Runnable task) {
+        Future<?> unused = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Does nothing if no timer was started. */

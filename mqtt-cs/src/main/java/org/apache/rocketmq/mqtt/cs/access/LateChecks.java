@@ -6,12 +6,12 @@ import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.access.LoginCheck;
 import org.apache.rocketmq.mqtt.common.internal.access.LoginCheck.Standing;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 
 /** Decides long after a login, when its user may be gone. Stages fail with RETRY if that is unknown. Thread-safe. */
 public final class LateChecks {
@@ -30,7 +30,7 @@ public final class LateChecks {
 
     public CompletionStage<Standing> standingOf(Person person) {
         return person.stamp() != 0
-                ? PortCall.invoke(() -> users.standingOf(person))
+                ? Stages.invoke(() -> users.standingOf(person))
                 : CompletableFuture.completedStage(Standing.VALID);
     }
 

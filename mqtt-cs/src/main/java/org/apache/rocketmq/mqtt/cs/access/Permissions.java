@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -97,17 +96,6 @@ public final class Permissions {
             ReplyProofs replies,
             ClientEvents clientEvents,
             Meters meters) {
-        this(host, limits, authorizer, replies, clientEvents, meters, host::nanos);
-    }
-
-    Permissions(
-            Host host,
-            ClientLimits limits,
-            Authorizer authorizer,
-            ReplyProofs replies,
-            ClientEvents clientEvents,
-            Meters meters,
-            LongSupplier nanoClock) {
         this.unsupportedLog = LogThrottle.everyTenSeconds(host::nanos);
         this.authorizerLog = LogThrottle.everyTenSeconds(host::nanos);
         this.host = host;
@@ -118,7 +106,7 @@ public final class Permissions {
                 authorizer instanceof RuleAuthorizer own ? own.hasRules(tenant) : authorizer != Authorizer.OPEN;
         this.gatewayRules = authorizer instanceof RuleAuthorizer own ? own : null;
         this.clientEvents = clientEvents;
-        this.events = new EventLog(LOG, Level.INFO, nanoClock)
+        this.events = new EventLog(LOG, Level.INFO, host::nanos)
                 .with(Action.class, tag -> meters.counter("mqtt_denied", "action", tag))
                 .with(Limit.class, tag -> meters.counter("mqtt_limited", "limit", tag))
                 .with(ThrottleReason.class, tag -> meters.counter("mqtt_slowed", "reason", tag));

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.cs.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import com.github.benmanes.caffeine.cache.Ticker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,6 +63,11 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
         }
     }
 
+    /** Without the metadata. */
+    public FileAuthenticator(Host host, Settings settings, boolean last, Scheduler scheduler, Meters meters) {
+        this(host, settings, StoredUsers.none(), last, scheduler, meters);
+    }
+
     /**
      * @param last whether no other authenticator follows. Then an unknown user takes as long as a wrong password, so that
      *     a client cannot find out which users exist.
@@ -71,22 +75,6 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
      */
     public FileAuthenticator(
             Host host, Settings settings, StoredUsers stored, boolean last, Scheduler scheduler, Meters meters) {
-        this(host, settings, stored, last, scheduler, meters, host::nanos);
-    }
-
-    /** Without the metadata. */
-    public FileAuthenticator(Host host, Settings settings, boolean last, Scheduler scheduler, Meters meters) {
-        this(host, settings, StoredUsers.none(), last, scheduler, meters);
-    }
-
-    FileAuthenticator(
-            Host host,
-            Settings settings,
-            StoredUsers stored,
-            boolean last,
-            Scheduler scheduler,
-            Meters meters,
-            Ticker ticker) {
 
         this.fingerprints = new Fingerprints(host);
         this.random = host.secrets();
@@ -104,7 +92,7 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
         this.correctPasswords = Caffeine.newBuilder()
                 .expireAfterWrite(CACHED_FOR)
                 .maximumSize(MAX_CACHED)
-                .ticker(ticker)
+                .ticker(host::nanos)
                 .executor(Runnable::run)
                 .build();
         this.hits = meters.counter("mqtt_auth_password_cache_hits");

@@ -3,18 +3,17 @@ package org.apache.rocketmq.mqtt.cs.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import com.github.benmanes.caffeine.cache.Ticker;
 import java.net.HttpURLConnection;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
@@ -22,7 +21,6 @@ import org.apache.rocketmq.mqtt.common.port.Meters.Timer;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +44,7 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
     private final Semaphore permits;
     private final Fingerprints fingerprints;
     private final Cache<String, Verdict> verdicts;
-    private final InstantSource clock;
+
     private final Counter full;
     private final Counter hits;
     private final Timer duration;
@@ -56,10 +54,6 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
 
     /** @throws GatewayException FATAL if the token cannot be sent */
     public HttpAuthenticator(Host host, HttpAuthSettings settings, Meters meters) {
-        this(host, settings, meters, host, host::nanos);
-    }
-
-    HttpAuthenticator(Host host, HttpAuthSettings settings, Meters meters, InstantSource clock, Ticker ticker) {
         this.host = host;
         this.fingerprints = new Fingerprints(host);
         this.failures = LogThrottle.everyTenSeconds(host::nanos);
@@ -73,10 +67,10 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
                 .expireAfterWrite(settings.remembered())
                 .weigher((String key, Verdict verdict) -> weightOf(verdict))
                 .maximumWeight(settings.remembered().isZero() ? 0 : MAX_CACHED)
-                .ticker(ticker)
+                .ticker(host::nanos)
                 .executor(Runnable::run)
                 .build();
-        this.clock = clock;
+
         this.full = meters.discard("http_auth_full");
         this.hits = meters.counter("mqtt_auth_http_cache_hits");
         this.duration = meters.timer("mqtt_auth_http_duration");
@@ -110,7 +104,7 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
                     new GatewayException(Category.RETRY, "too many requests to httpAuthUrl are pending"));
         }
         long beganAt = host.nanos();
-        return PortCall.invoke(() -> client.send(request(credentials)))
+        return Stages.invoke(() -> client.send(request(credentials)))
                 .whenComplete((response, fault) -> {
                     permits.release();
                     duration.recordNanos(host.nanos() - beganAt);
@@ -163,7 +157,7 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
 
     private boolean isExpired(Verdict verdict) {
         Instant until = verdict instanceof Accepted accepted ? accepted.until() : null;
-        return until != null && !clock.instant().isBefore(until);
+        return until != null && !host.instant().isBefore(until);
     }
 
     /** Logs failures and the end of a failure, but not for each request. */

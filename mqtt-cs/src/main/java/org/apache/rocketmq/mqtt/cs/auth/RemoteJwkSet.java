@@ -51,16 +51,12 @@ final class RemoteJwkSet implements AutoCloseable {
     /** Guarded by this. */
     private long requestedAt;
 
-    RemoteJwkSet(Host host, URI url, Duration refresh, Scheduler scheduler, Meters meters) {
-        this(host, url, refresh, scheduler, meters, host::nanos);
-    }
-
     @SuppressWarnings("FutureReturnValueIgnored")
-    RemoteJwkSet(Host host, URI url, Duration refresh, Scheduler scheduler, Meters meters, LongSupplier nanoClock) {
+    RemoteJwkSet(Host host, URI url, Duration refresh, Scheduler scheduler, Meters meters) {
         this.url = url;
         this.reader = new JwkSetReader(url.toString(), meters);
         this.client = new BoundedHttpClient(host, url, "mqtt-jwt-keys", TIMEOUT, MAX_BYTES);
-        this.nanoClock = nanoClock;
+        this.nanoClock = host::nanos;
         this.good = meters.counter("mqtt_auth_keys_refreshes", "result", "good");
         this.bad = meters.counter("mqtt_auth_keys_refreshes", "result", "bad");
         this.request = load();

@@ -2,13 +2,12 @@
 package org.apache.rocketmq.mqtt.cs.bridge;
 
 import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget.Item;
@@ -24,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -203,7 +203,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
                     }
                 },
                 this::failed);
-        Future<?> unused = loop.schedule(check, 1, TimeUnit.SECONDS);
+        Timers.after(loop, Duration.ofSeconds(1), check);
     }
 
     /** The result tells the messages that are older than this connection. A planned move is no outage. */
@@ -304,7 +304,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
                 giveUp.run();
             } else if (!closed.isDone()) {
                 connection.close(endsSession);
-                Future<?> unusedTimer = loop.schedule(giveUp, CLOSE_SECONDS, TimeUnit.SECONDS);
+                Timers.after(loop, Duration.ofSeconds(CLOSE_SECONDS), giveUp);
             }
         });
     }

@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.forward.Answer;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
@@ -122,19 +120,13 @@ public final class BridgeTarget implements ForwardTarget {
     @Override
     public CompletionStage<List<Answer>> send(List<Item> messages, Duration limit) {
         return Stages.start(
-                () -> {
-                    List<CompletableFuture<Answer>> answers = messages.stream()
-                            .map(item -> Forward.sessionOf(forward.name())
-                                            .equals(item.message().publisher())
-                                    ? storeAgain(item.message())
-                                    : outbound.add(item))
-                            .toList();
-                    return Stages.all(answers)
-                            .thenApply(done -> answers.stream()
-                                    .map(CompletableFuture::join)
-                                    .toList());
-                },
-                loop);
+                () -> Stages.results(messages.stream().map(this::send).toList()), loop);
+    }
+
+    private CompletableFuture<Answer> send(Item item) {
+        return Forward.sessionOf(forward.name()).equals(item.message().publisher())
+                ? storeAgain(item.message())
+                : outbound.add(item);
     }
 
     /** For an inbound dead letter. */
@@ -152,7 +144,7 @@ public final class BridgeTarget implements ForwardTarget {
             if (answer.kind() != Answer.Kind.UNAVAILABLE) {
                 result.complete(answer);
             } else if (!isStopped) {
-                Future<?> unusedTimer = loop.schedule(() -> storeAgain(message, result), 1, TimeUnit.SECONDS);
+                Timers.after(loop, Duration.ofSeconds(1), () -> storeAgain(message, result));
             }
         }));
     }

@@ -79,13 +79,10 @@ final class ClientRequests {
     /** One request for each filter, because some servers close the connection if it has many. */
     CompletionStage<List<String>> subscribe(Bridge bridge, RemoteClient.Retained retained, boolean keepsRetainFlag) {
         Qos qos = limits.hasQos1() ? bridge.qos() : Qos.AT_MOST_ONCE;
-        List<CompletableFuture<Optional<String>>> problems = bridge.inbound().stream()
+        return Stages.found(bridge.inbound().stream()
                 .map(filter -> request(id -> packets.subscribe(id, filter, qos, retained, keepsRetainFlag))
                         .thenApply(answer -> problemOf(filter, qos, answer)))
-                .toList();
-        return Stages.all(problems)
-                .thenApply(all ->
-                        problems.stream().flatMap(each -> each.join().stream()).toList());
+                .toList());
     }
 
     private static Optional<String> problemOf(TopicFilter filter, Qos wanted, Reason answer) {

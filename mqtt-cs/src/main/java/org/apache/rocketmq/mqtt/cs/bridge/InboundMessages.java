@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.forward.Answer;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.state.Bridge;
 import org.apache.rocketmq.mqtt.common.internal.state.Forward;
 import org.apache.rocketmq.mqtt.common.internal.store.PublishStore.Retaining;
@@ -134,7 +135,7 @@ final class InboundMessages {
 
     /** For a dead letter that an operator sends again. */
     CompletionStage<Answer> storeAgain(Message message) {
-        return PortCall.invoke(() -> store(message, new PublishHistory())).handle((stored, fault) -> {
+        return Stages.invoke(() -> store(message, new PublishHistory())).handle((stored, fault) -> {
             if (fault == null) {
                 return Answer.ACCEPTED;
             }

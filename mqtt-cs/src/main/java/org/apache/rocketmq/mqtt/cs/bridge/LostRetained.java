@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.bridge;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.forward.Answer;
@@ -21,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,8 +75,10 @@ final class LostRetained {
                 send(0, null);
             } else {
                 int now = writes.shownTopics();
-                Future<?> unused = writes.loop.schedule(
-                        () -> awaitOthers(sinceMillis, now), fetches ? QUIET_SECONDS : 1, TimeUnit.SECONDS);
+                Timers.after(
+                        writes.loop,
+                        Duration.ofSeconds(fetches ? QUIET_SECONDS : 1),
+                        () -> awaitOthers(sinceMillis, now));
             }
         });
     }
@@ -121,7 +123,7 @@ final class LostRetained {
                     },
                     fault -> {
                         connection.report("retained messages wait: " + GatewayException.plainText(fault));
-                        Future<?> unused = writes.loop.schedule(() -> call(request, next), 1, TimeUnit.SECONDS);
+                        Timers.after(writes.loop, Duration.ofSeconds(1), () -> call(request, next));
                     });
         }
     }

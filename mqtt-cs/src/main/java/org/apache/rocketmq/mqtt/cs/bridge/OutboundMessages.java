@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.bridge;
 
 import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.NavigableSet;
@@ -11,8 +12,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.forward.Answer;
@@ -23,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -231,13 +231,10 @@ final class OutboundMessages {
         state.waits(pace.problem());
         if (!isPaused) {
             isPaused = true;
-            Future<?> unused = loop.schedule(
-                    () -> {
-                        isPaused = false;
-                        proceed();
-                    },
-                    pace.pauseNanos(),
-                    TimeUnit.NANOSECONDS);
+            Timers.after(loop, Duration.ofNanos(pace.pauseNanos()), () -> {
+                isPaused = false;
+                proceed();
+            });
         }
     }
 

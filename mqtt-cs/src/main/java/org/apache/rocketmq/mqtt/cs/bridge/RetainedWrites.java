@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.bridge;
 
 import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,8 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -21,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,13 +123,10 @@ final class RetainedWrites {
                         } else {
                             LOG.debug(
                                     "client={} waits for the metadata: {}", session, GatewayException.plainText(fault));
-                            Future<?> unusedTimer = loop.schedule(
-                                    () -> {
-                                        isChecking = false;
-                                        then.run(); // asks again, unless it is decided by now
-                                    },
-                                    1,
-                                    TimeUnit.SECONDS);
+                            Timers.after(loop, Duration.ofSeconds(1), () -> {
+                                isChecking = false;
+                                then.run(); // asks again, unless it is decided by now
+                            });
                         }
                     }));
         }

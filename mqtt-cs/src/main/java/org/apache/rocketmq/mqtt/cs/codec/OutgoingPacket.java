@@ -128,10 +128,6 @@ public sealed interface OutgoingPacket {
             codes = List.copyOf(codes);
         }
 
-        public SubAck(int packetId, List<Integer> codes) {
-            this(packetId, codes, "");
-        }
-
         public boolean hasFailure() {
             return codes.stream().anyMatch(ReasonCode::isError);
         }

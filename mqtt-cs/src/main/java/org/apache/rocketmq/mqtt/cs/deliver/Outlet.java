@@ -27,10 +27,14 @@ public interface Outlet {
     long writableBytes();
 
     /** Whether a message is small enough for the receiver, if it is sent for subscriptions with these options. */
-    boolean accepts(Message message, Qos qos, List<SubscriptionOptions> options);
+    default boolean accepts(Message message, Qos qos, List<SubscriptionOptions> options) {
+        return true; // a receiver without a limit, or with its own check
+    }
 
     /** Whether the gateway does not read from the receiver at present, so that missing acknowledgements mean nothing. */
-    boolean mayHaveUnreadAcknowledgements();
+    default boolean mayHaveUnreadAcknowledgements() {
+        return false;
+    }
 
     /** False for an entry of its light queues that the receiver drops when it is sent. */
     default boolean includes(OutgoingMessage message) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.Receipts.Outcome;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -14,7 +15,6 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,7 +87,7 @@ public final class ReceiptReporter {
         if (known != null && known.isPresent()) {
             report(known.get(), outcome);
         } else if (known != null && delivery != null && delivery.source() instanceof Delivery.Queued queued) {
-            CompletionStage<?> unused = PortCall.invoke(() -> loop.queues.read(queued))
+            CompletionStage<?> unused = Stages.invoke(() -> loop.queues.read(queued))
                     .whenComplete((found, fault) -> {
                         if (fault == null) {
                             found.ifPresent(stored -> report(stored.message(), outcome));

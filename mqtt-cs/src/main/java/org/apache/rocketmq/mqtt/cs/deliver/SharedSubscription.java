@@ -28,7 +28,6 @@ import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.apache.rocketmq.mqtt.cs.memory.KeptMessages;
@@ -454,7 +453,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             return;
         }
         List<CompletableFuture<Optional<GroupMessage>>> reads = unread.stream()
-                .map(each -> PortCall.invoke(() -> context.loop.queues.read(each.source()))
+                .map(each -> Stages.invoke(() -> context.loop.queues.read(each.source()))
                         .thenApply(found -> found.map(stored -> keep(each, stored)))
                         .toCompletableFuture())
                 .toList();

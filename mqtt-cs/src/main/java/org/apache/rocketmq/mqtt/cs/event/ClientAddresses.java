@@ -4,11 +4,11 @@ package org.apache.rocketmq.mqtt.cs.event;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +30,7 @@ public final class ClientAddresses {
 
     /** Returns an empty text if the gateway does not know the client or does not answer. Never fails. */
     public CompletionStage<String> find(ClientId client, String gateway) {
-        return PortCall.invoke(() -> peers.ask(gateway, Service.CLIENT_ADDRESS, Payload.ofUtf8(client.value())))
+        return Stages.invoke(() -> peers.ask(gateway, Service.CLIENT_ADDRESS, Payload.ofUtf8(client.value())))
                 .handle((address, fault) -> {
                     if (fault != null) {
                         LOG.debug("client={} node={} does not tell the client's address", client, gateway, fault);

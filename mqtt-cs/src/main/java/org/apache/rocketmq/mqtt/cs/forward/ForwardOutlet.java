@@ -20,14 +20,13 @@ import org.apache.rocketmq.mqtt.common.internal.forward.OrderedRequests;
 import org.apache.rocketmq.mqtt.common.internal.forward.Requests;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget.Use;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.queue.MessageRule;
 import org.apache.rocketmq.mqtt.common.internal.state.Forward;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.QueuePosition;
-import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -179,7 +178,7 @@ final class ForwardOutlet implements Outlet {
     private final class Results implements OrderedRequests.Receiver<Open> {
         @Override
         public CompletionStage<List<Answer>> send(List<Open> messages, Duration limit) {
-            return PortCall.invoke(
+            return Stages.invoke(
                     () -> target.send(messages.stream().map(Open::item).toList(), limit));
         }
 
@@ -317,17 +316,7 @@ final class ForwardOutlet implements Outlet {
     }
 
     @Override
-    public boolean accepts(Message message, Qos qos, List<SubscriptionOptions> options) {
-        return true; // the receiver decides
-    }
-
-    @Override
     public void sendRelease(int packetId) {
         throw new IllegalStateException("a forward has no messages in flight");
-    }
-
-    @Override
-    public boolean mayHaveUnreadAcknowledgements() {
-        return false;
     }
 }

@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.cs.forward;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -18,7 +17,6 @@ import org.apache.rocketmq.mqtt.common.internal.state.StoredForwards;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,17 +99,13 @@ public final class Forwarders implements Forwarding {
 
     @Override
     public synchronized CompletionStage<List<Status>> running() {
-        List<CompletableFuture<Optional<Status>>> all =
-                byName.values().stream().map(Forwarder::status).toList();
-        return Stages.all(all)
-                .thenApply(done ->
-                        all.stream().flatMap(each -> each.join().stream()).toList());
+        return Stages.found(byName.values().stream().map(Forwarder::status).toList());
     }
 
     @Override
     public CompletionStage<ForwardTarget.Trial> test(Forward forward, ForwardTarget.Item message) {
         ForwardTarget target = targets.apply(forward);
-        return PortCall.invoke(() -> target.test(message)).whenComplete((trial, fault) -> target.close());
+        return Stages.invoke(() -> target.test(message)).whenComplete((trial, fault) -> target.close());
     }
 
     /** Completes when the present requests have ended, and the positions are on their way to the metadata. */

@@ -159,7 +159,7 @@ final class DeadLetterPublisher {
         long begunAt = loop.ports().pauses().now();
         CompletableFuture<Void> ended = new CompletableFuture<>();
         List<CompletableFuture<List<Message>>> routed = batch.stream()
-                .map(letter -> PortCall.invoke(() -> route(letter, ended)).toCompletableFuture())
+                .map(letter -> Stages.invoke(() -> route(letter, ended)).toCompletableFuture())
                 .toList();
         afterAll(routed, () -> {
             List<CompletableFuture<Void>> stored = IntStream.range(0, batch.size())

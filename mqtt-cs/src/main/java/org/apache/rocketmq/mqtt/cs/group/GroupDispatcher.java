@@ -111,10 +111,6 @@ final class GroupDispatcher {
         order = by;
     }
 
-    void join(GroupMember member) {
-        join(member, false);
-    }
-
     void join(GroupMember member, boolean isStopped) {
         MemberState state = new MemberState(member, memory, host);
         state.stopped = isStopped;

@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
 /** Asks other gateways about groups, and limits the messages that are on the way to them. Safe for any thread. */
@@ -111,12 +110,12 @@ final class GroupPeers {
 
     /** Sends a request to another gateway. */
     CompletionStage<GroupAnswer> ask(String node, GroupCall call) {
-        return PortCall.invoke(() ->
+        return Stages.invoke(() ->
                 (call.group().isQueue() ? GroupProtocol.OF_QUEUES : GroupProtocol.SERVICE).ask(peers, node, call));
     }
 
     CompletionStage<QueueAnswer> ask(String node, GroupProtocol.RemoteRequest request) {
-        return PortCall.invoke(() -> GroupProtocol.REQUESTS.ask(peers, node, request));
+        return Stages.invoke(() -> GroupProtocol.REQUESTS.ask(peers, node, request));
     }
 
     String self() {

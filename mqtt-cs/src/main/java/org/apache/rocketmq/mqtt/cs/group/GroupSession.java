@@ -11,11 +11,8 @@ import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
-import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
-import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -184,16 +181,6 @@ abstract class GroupSession extends ClientlessSession implements Outlet {
     @Override
     public long writableBytes() {
         return isWritable() ? loop.settings().writeBufferHigh() : 0;
-    }
-
-    @Override
-    public boolean accepts(Message message, Qos qos, List<SubscriptionOptions> options) {
-        return true; // each member checks the size for its client
-    }
-
-    @Override
-    public boolean mayHaveUnreadAcknowledgements() {
-        return false;
     }
 
     /** A member has finished a message. */

@@ -67,7 +67,7 @@ public final class QueueKeeper {
         isSearching = true;
         secondsLeft = SEARCH_SECONDS;
         Map<ClientId, Long> found = new HashMap<>();
-        CompletionStage<Void> unused = PortCall.invoke(() -> search(null, found))
+        CompletionStage<Void> unused = Stages.invoke(() -> search(null, found))
                 .whenCompleteAsync(
                         (done, fault) -> {
                             isSearching = false;

@@ -7,13 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
-import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
@@ -88,15 +86,5 @@ abstract class QueueReader implements Outlet {
     @Override
     public final void sendRelease(int packetId) {
         // no message has QoS 2
-    }
-
-    @Override
-    public final boolean accepts(Message message, Qos qos, List<SubscriptionOptions> options) {
-        return true;
-    }
-
-    @Override
-    public final boolean mayHaveUnreadAcknowledgements() {
-        return false;
     }
 }

@@ -246,7 +246,7 @@ final class RemoteGroup implements GroupConnection {
         for (Entry entry : entries) {
             Delivery.Queued source = entry.sourceIn(queues.queueOf(name.filter()));
             CompletableFuture<Optional<CachedMessage>> found = entry.message() == null
-                    ? PortCall.invoke(() -> queues.read(source))
+                    ? Stages.invoke(() -> queues.read(source))
                             .thenApply(stored -> stored.map(each -> remote.messages.keep(each.message(), source)))
                             .toCompletableFuture()
                     : CompletableFuture.completedFuture(Optional.of(remote.messages.keep(entry.message(), source)));

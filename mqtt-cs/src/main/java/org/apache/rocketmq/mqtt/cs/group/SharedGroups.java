@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.cs.group;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -126,13 +125,10 @@ public final class SharedGroups {
 
     /** Those of the groups that this gateway reads whose ids pass a test, at this moment. */
     public CompletionStage<List<LocalSubscriptions.Group>> describe(Predicate<String> isWanted) {
-        List<CompletableFuture<Optional<LocalSubscriptions.Group>>> all = groups.values().stream()
+        return Stages.found(groups.values().stream()
                 .filter(entry -> isWanted.test(entry.group.name().toString()))
-                .map(entry -> entry.group.describe().toCompletableFuture())
-                .toList();
-        return Stages.all(all)
-                .thenApply(done ->
-                        all.stream().flatMap(each -> each.join().stream()).toList());
+                .map(entry -> entry.group.describe())
+                .toList());
     }
 
     /** Counts the backlogs for the {@link #status}. The result is a lower bound of all unfinished and unread messages. */

@@ -10,10 +10,10 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,7 +114,7 @@ final class StoreLatency implements MessageStore {
 
     private CompletionStage<Void> timed(Message message, Supplier<CompletionStage<Void>> storing) {
         Probe probe = nextProbe(message);
-        return probe == null ? storing.get() : probe.of(PortCall.invoke(storing));
+        return probe == null ? storing.get() : probe.of(Stages.invoke(storing));
     }
 
     private @Nullable Probe nextProbe(Message message) {

@@ -15,9 +15,9 @@ import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas.Demand;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -131,7 +131,7 @@ public final class TenantRates {
             asked.forEach(due::remove);
         }
         List<Demand> demands = asked.stream().map(SharedRate::demand).toList();
-        CompletionStage<List<Long>> unused = PortCall.invoke(() -> quotas.share(demands))
+        CompletionStage<List<Long>> unused = Stages.invoke(() -> quotas.share(demands))
                 .whenComplete((shares, fault) -> {
                     if (fault == null) {
                         IntStream.range(0, asked.size())

@@ -8,9 +8,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
 /** A payload in the memory budget, once for all its holders. It may be evicted at any time. Thread-safe. */
@@ -116,7 +116,7 @@ final class CachedPayload {
             }
             reading = mine;
         }
-        return PortCall.invoke(source)
+        return Stages.invoke(source)
                 .thenApply(found -> found.isPresent() && restore(found.get()))
                 .whenComplete((isFound, fault) -> {
                     synchronized (this) {

@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.memory;
 
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Future;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,8 +91,10 @@ final class RereadQueue {
             next.allowed.cancel(false);
         }
         if (next != null && !next.loop.isShuttingDown()) {
-            Future<?> unused = next.loop.schedule(
-                    this::allowNext, TimeUnit.SECONDS.toNanos(next.bytes) / BYTES_PER_SECOND, TimeUnit.NANOSECONDS);
+            Timers.after(
+                    next.loop,
+                    Duration.ofNanos(TimeUnit.SECONDS.toNanos(next.bytes) / BYTES_PER_SECOND),
+                    this::allowNext);
             next.allowed.complete(null);
         }
     }

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +33,7 @@ public final class PendingWrites {
     CompletionStage<Void> add(String what, Supplier<CompletionStage<Void>> write) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         unfinished.add(done);
-        PortCall.invoke(write).whenComplete((nothing, fault) -> {
+        Stages.invoke(write).whenComplete((nothing, fault) -> {
             unfinished.remove(done);
             if (fault == null) {
                 done.complete(null);

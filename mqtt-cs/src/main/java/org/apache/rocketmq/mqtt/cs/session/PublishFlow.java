@@ -245,8 +245,7 @@ final class PublishFlow {
         if (publish.qos() == Qos.EXACTLY_ONCE && !publish.dup() && exceedsReceiveMaximum()) {
             return;
         }
-        Refusal refusal = node.permissions()
-                .publish(connection.client().person(), publish.topic(), publish.qos(), publish.retain());
+        Refusal refusal = node.permissions().publish(person(), publish.topic(), publish.qos(), publish.retain());
         if (refusal != null) {
             refuse(publish, refusal);
             return;
@@ -274,7 +273,7 @@ final class PublishFlow {
         if (awaitsAnyPubRec() || isHolding() || waiting.stream().noneMatch(Publish::retain)) {
             return;
         }
-        Person person = connection.client().person();
+        Person person = person();
         retainedAhead = new IdentityHashMap<>();
         for (Publish publish : waiting) {
             if (publish.qos() == Qos.EXACTLY_ONCE
@@ -341,14 +340,8 @@ final class PublishFlow {
                     ? ahead
                     : store.retainAhead(message, origin, () -> hasJustLeft(message.qos()));
             return retained == null
-                    ? store.store(
-                            message, origin, null, present, connection.client().person())
-                    : store.storeRetained(
-                            message,
-                            retained,
-                            origin,
-                            present,
-                            connection.client().person());
+                    ? store.store(message, origin, null, present, person())
+                    : store.storeRetained(message, retained, origin, present, person());
         });
         return ahead == null ? stored : stored.whenComplete((done, fault) -> ahead.abandon());
     }
@@ -447,21 +440,10 @@ final class PublishFlow {
             storeAndAcknowledge(
                     publish,
                     ack,
-                    message -> records()
-                            .add(
-                                    recorded,
-                                    () -> store.store(
-                                            message,
-                                            origin,
-                                            attempt,
-                                            null,
-                                            connection.client().person())));
+                    message -> records().add(recorded, () -> store.store(message, origin, attempt, null, person())));
         } else {
             storeAndAcknowledge(
-                    publish,
-                    ack,
-                    message -> inOrder(() -> store.store(
-                            message, origin, attempt, null, connection.client().person())));
+                    publish, ack, message -> inOrder(() -> store.store(message, origin, attempt, null, person())));
         }
     }
 
@@ -619,5 +601,9 @@ final class PublishFlow {
                 permit.withdraw();
             }
         });
+    }
+
+    private Person person() {
+        return connection.client().person();
     }
 }

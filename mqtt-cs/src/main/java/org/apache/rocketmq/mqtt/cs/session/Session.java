@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -601,7 +602,7 @@ final class Session {
                         () -> node.host()
                                 .within(
                                         node.settings().takeoverTimeout(),
-                                        PortCall.invoke(() -> queues.currentPoint(since)))
+                                        Stages.invoke(() -> queues.currentPoint(since)))
                                 .handleAsync(
                                         (ends, late) -> late == null ? ends : queues.pointSince(since),
                                         connection.executor())

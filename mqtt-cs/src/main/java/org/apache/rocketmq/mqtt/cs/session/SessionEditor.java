@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -21,7 +22,6 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 
 /**
@@ -125,7 +125,7 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
 
     /** Changes that go with the release would be dropped without an error after a later claim. */
     private CompletionStage<Void> writeAndRelease(Claimed claimed, List<SessionChange> changes, Edit edit) {
-        CompletionStage<Void> written = PortCall.invoke(() -> node.sessions().write(claimed.claim(), changes));
+        CompletionStage<Void> written = Stages.invoke(() -> node.sessions().write(claimed.claim(), changes));
         return written.handle((done, fault) -> fault == null)
                 .thenCompose(isChanged -> release(
                         claimed, unwritten -> isChanged ? editedAgain(claimed, unwritten, changes, edit) : unwritten))
@@ -149,7 +149,7 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
                     node.host().millis() + node.settings().metadataTimeout().toMillis();
         }
         CompletableFuture<Void> answered = unwritten().claimRequested(request.client(), request.cleanStart());
-        return PortCall.invoke(() -> node.sessions().claimForOperator(request)).whenComplete((claimed, fault) -> {
+        return Stages.invoke(() -> node.sessions().claimForOperator(request)).whenComplete((claimed, fault) -> {
             if (claimed != null && claimed.isPresent()) {
                 unwritten().claimed(claimed.claim());
             }

@@ -27,7 +27,6 @@ import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.ReplaySource;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedSubscription;
 import org.apache.rocketmq.mqtt.cs.group.GroupName;
@@ -102,8 +101,8 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
             Request request, Map<SubscriptionState, List<Request>> changed, List<SubscriptionState> unrouted) {
         Subscription wanted = request.wanted;
         SubscriptionState existing = subscriptions.find(wanted.filter());
-        SubscribeChecks.Verdict verdict = context.checks()
-                .check(context.connection().client(), wanted, request.packet.order, request.packet.offset);
+        SubscribeChecks.Verdict verdict =
+                context.checks().check(context.client(), wanted, request.packet.order, request.packet.offset);
         if (!verdict.isAllowed()) {
             if (existing != null && request.packet.onAnswer == null) {
                 subscriptions.withdraw(existing); // the request was to replace it [MQTT-3.8.4-3]
@@ -150,7 +149,7 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
         ClientId group = GroupIds.of(subscription.filter);
         String thing = group == null ? subscription.filter.value() : group.value();
         call(
-                () -> context.quotas().reserve(kind, thing, context.clientId()),
+                () -> context.quotas().reserve(kind, thing, context.client().id()),
                 reserved -> {
                     subscription.awaitedQuota = null;
                     if (subscription.ended) {
@@ -191,7 +190,9 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
             if (!source.open()) {
                 context.delivery().endReplay(source);
                 subscriptions.remove(subscription);
-                explain(subscription, context.checks().noRoomForReplay(context.clientId()));
+                explain(
+                        subscription,
+                        context.checks().noRoomForReplay(context.client().id()));
                 subscriptions.decideAll(subscription, QUOTA_EXCEEDED);
                 return;
             }
@@ -246,7 +247,11 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
         call(
                 () -> group.join(joining, GroupName.orderOf(subscription.filter, order)),
                 joined -> {
-                    context.quotas().adopt(QuotaKind.GROUPS, name.session().value(), context.clientId());
+                    context.quotas()
+                            .adopt(
+                                    QuotaKind.GROUPS,
+                                    name.session().value(),
+                                    context.client().id());
                     if (subscription.ended || context.connection().hasInputEnded()) {
                         joining.stop();
                     }
@@ -277,7 +282,7 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
     private CompletionStage<StartPoint> askStartPoint(SubscriptionState subscription) {
         TopicFilter filter = subscription.filter;
         subscription.step = NO_START_POINT;
-        return PortCall.invoke(() -> subscription.startsBeforeRoute
+        return Stages.invoke(() -> subscription.startsBeforeRoute
                 ? context.queues().startPointBeforeRoute(filter)
                 : context.queues().startPoint(filter));
     }
@@ -377,7 +382,7 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
     }
 
     private void refuse(SubscriptionState subscription, String cause) {
-        context.meters().notSubscribed(context.clientId(), subscription.filter, cause);
+        context.meters().notSubscribed(context.client().id(), subscription.filter, cause);
         if (subscription.isDelivering()) {
             subscriptions.withdraw(subscription);
             return;

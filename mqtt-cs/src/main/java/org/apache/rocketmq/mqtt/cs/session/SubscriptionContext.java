@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.port.SessionRoutes;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -11,6 +10,7 @@ import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
+import org.apache.rocketmq.mqtt.cs.session.connection.ConnectedClient;
 
 /** What the subscriptions of one client use of their session and their gateway. Event loop only. */
 record SubscriptionContext(
@@ -47,7 +47,7 @@ record SubscriptionContext(
         return loop.node().devices().quotas();
     }
 
-    ClientId clientId() {
-        return connection.client().id();
+    ConnectedClient client() {
+        return connection.client();
     }
 }

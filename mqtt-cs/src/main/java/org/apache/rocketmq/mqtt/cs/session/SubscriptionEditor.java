@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.port.SessionRoutes;
 import org.apache.rocketmq.mqtt.common.internal.state.RetainedPosition;
@@ -25,7 +26,6 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
 
 /**
@@ -57,7 +57,7 @@ public record SubscriptionEditor(NodeServices node, EventExecutor loop) implemen
             return store(client, filter, qos, StartPoint.EARLIEST, expirySeconds);
         }
         return routes.add(filter)
-                .thenCompose(added -> PortCall.invoke(() -> queues().startPoint(filter))
+                .thenCompose(added -> Stages.invoke(() -> queues().startPoint(filter))
                         .thenCompose(from -> store(client, filter, qos, from, expirySeconds))
                         .thenCompose(stored -> SessionRoutes.afterReplacement(routes))
                         .whenComplete(

@@ -58,7 +58,7 @@ final class SubscriptionResume {
                     if (!context.connection().hasEnded()
                             && !filter.isShared()
                             && !ReplayFilter.isOne(filter.value())
-                            && context.checks().mayResume(context.connection().client(), filter, each.getValue())) {
+                            && context.checks().mayResume(context.client(), filter, each.getValue())) {
                         resume(filter, state, now, absence, Collections.emptySet());
                     }
                 },
@@ -90,8 +90,7 @@ final class SubscriptionResume {
                     .filter(each -> subscriptions.find(each.getKey()) == null)
                     .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
         }
-        Set<TopicFilter> forbidden =
-                context.checks().findForbidden(context.connection().client(), left);
+        Set<TopicFilter> forbidden = context.checks().findForbidden(context.client(), left);
         forbidden.forEach(subscriptions::storeEnd);
         for (TopicFilter filter : left.keySet()) {
             if (!forbidden.contains(filter)) {
@@ -122,7 +121,8 @@ final class SubscriptionResume {
         if (ReplayFilter.isOne(filter.value())) {
             subscription.replay = context.delivery().replay(subscription.wanted, ReplayPosition.ofStored(from));
             subscription.replay.resume(state.inflight());
-            context.quotas().adopt(QuotaKind.REPLAYS, filter.value(), context.clientId());
+            context.quotas()
+                    .adopt(QuotaKind.REPLAYS, filter.value(), context.client().id());
             context.meters().subscriptions.up();
             return;
         }
@@ -151,7 +151,7 @@ final class SubscriptionResume {
                             fault -> {
                                 context.meters()
                                         .subscriptionDelayed(
-                                                context.clientId(),
+                                                context.client().id(),
                                                 subscription.filter,
                                                 "it has no route yet: " + GatewayException.plainText(fault));
                                 Future<?> unused =

@@ -75,7 +75,7 @@ final class Subscriptions {
     }
 
     boolean hasRoomFor(TopicFilter filter) {
-        return context.checks().hasRoomFor(context.connection().client(), filter, subscriptions.size(), characters);
+        return context.checks().hasRoomFor(context.client(), filter, subscriptions.size(), characters);
     }
 
     /** @param offset for a replay */
@@ -108,16 +108,15 @@ final class Subscriptions {
         if (subscription.delivery != null) {
             Permissions permissions = context.loop().node().permissions();
             Qos qos = subscription.wanted.qos();
-            Person person = context.connection().client().person();
+            Person person = context.client().person();
             boolean isWhole = permissions.maySubscribe(person, subscription.filter, qos);
             subscription.delivery.restrictTo(
                     isWhole
                             ? null
-                            : topic -> permissions.mayRead(
-                                    context.connection().client().person(), topic, qos));
+                            : topic -> permissions.mayRead(context.client().person(), topic, qos));
             if (!isWhole || (subscription.delivery.isResumed() && permissions.hasFormerRules(person))) {
-                subscription.delivery.withholdIf(stored -> permissions.wasWithheld(
-                        context.connection().client().person(), subscription.filter, qos, stored));
+                subscription.delivery.withholdIf(
+                        stored -> permissions.wasWithheld(context.client().person(), subscription.filter, qos, stored));
             }
         }
     }
@@ -132,8 +131,7 @@ final class Subscriptions {
                     restrict(each);
                     if (find(each.filter) == each
                             && !isParking.getAsBoolean()
-                            && !context.checks()
-                                    .mayResume(context.connection().client(), each.filter, each.wanted.qos())) {
+                            && !context.checks().mayResume(context.client(), each.filter, each.wanted.qos())) {
                         context.events().subscribedBeforeEnd(each);
                         context.events().unsubscribed(List.of(each.filter), List.of(SUCCESS));
                         withdraw(each);
@@ -144,7 +142,7 @@ final class Subscriptions {
 
     /** Whether the client may get a message that it was sent before, perhaps with other rights. */
     boolean mayRepeat(TopicName topic, Qos qos, boolean isReplayed) {
-        Person person = context.connection().client().person();
+        Person person = context.client().person();
         Permissions permissions = context.loop().node().permissions();
         TopicFilter exact = TopicFilter.exactly(topic);
         return isForOwnQueue(topic, person.client())
@@ -198,9 +196,7 @@ final class Subscriptions {
         OrderBy order = OrderBy.wantedBy(packet.userProperties());
         String offset = PendingSubscribe.offsetIn(packet);
         for (Subscription wanted : packet.requests()) {
-            if (!context.checks()
-                    .check(context.connection().client(), wanted, order, offset)
-                    .isAllowed()) {
+            if (!context.checks().check(context.client(), wanted, order, offset).isAllowed()) {
                 continue;
             }
             SubscriptionState existing = subscriptions.get(wanted.filter());
@@ -306,7 +302,9 @@ final class Subscriptions {
             characters -= subscription.filter.value().length();
             countMemory();
             if (ReplayFilter.isOne(subscription.filter.value())) {
-                context.quotas().replayEnded(subscription.filter.value(), context.clientId());
+                context.quotas()
+                        .replayEnded(
+                                subscription.filter.value(), context.client().id());
             }
         }
         return removed;

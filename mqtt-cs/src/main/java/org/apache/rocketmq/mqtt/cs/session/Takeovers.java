@@ -38,7 +38,6 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.jspecify.annotations.Nullable;
@@ -359,7 +358,7 @@ public final class Takeovers implements RouteListener {
     }
 
     private CompletionStage<Payload> askToRelease(String node, Claim claim) {
-        return PortCall.invoke(() -> peers.ask(node, Service.TAKEOVER, encode(claim)));
+        return Stages.invoke(() -> peers.ask(node, Service.TAKEOVER, encode(claim)));
     }
 
     private LastChanges changesIn(@Nullable Payload answer) {

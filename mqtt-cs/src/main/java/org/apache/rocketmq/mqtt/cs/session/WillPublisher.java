@@ -33,7 +33,6 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.LateChecks;
 import org.apache.rocketmq.mqtt.cs.compat.WillFence;
@@ -181,7 +180,7 @@ public final class WillPublisher {
         CompletionStage<Void> unused = pendingWrites
                 .add(
                         "will of " + will.claim().client(),
-                        () -> PortCall.invoke(storing)
+                        () -> Stages.invoke(storing)
                                 .whenComplete((isOwn, fault) -> own.isOwn.complete(fault == null && isOwn))
                                 // otherwise it would be published again after the death of this node
                                 .thenCompose(isOwn -> isOwn
@@ -189,11 +188,7 @@ public final class WillPublisher {
                                         : CompletableFuture.completedStage(null)))
                 .whenComplete((nothing, fault) -> {
                     publishing.remove(will.claim(), own);
-                    if (fault == null) {
-                        done.complete(null);
-                    } else {
-                        done.completeExceptionally(fault);
-                    }
+                    Stages.complete(done, fault);
                 });
         return done;
     }

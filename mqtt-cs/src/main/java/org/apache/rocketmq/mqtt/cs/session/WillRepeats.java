@@ -8,10 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 
 /**
  * Limits how many wills of this node are tried again. Each attempt asks the metadata and searches a broker, and a whole
@@ -42,7 +41,7 @@ final class WillRepeats {
                     if (fault == null) {
                         PortCall.execute(loop, this::release);
                     } else if (!loop.isShuttingDown()) {
-                        Future<?> unused = loop.schedule(this::release, pause.toNanos(), TimeUnit.NANOSECONDS);
+                        Timers.after(loop, pause, this::release);
                     }
                 });
     }

@@ -6,9 +6,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,12 +41,11 @@ public final class ActivityHandler extends ChannelDuplexHandler {
     }
 
     /** A write that the socket takes at once proves nothing: that also happens on a dead link. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the samples end with the channel
     private void sampleIfFull(Channel channel) {
         Position before = Position.of(channel);
         sampling = before != null;
         if (before != null) {
-            channel.eventLoop().schedule(() -> compare(channel, before), SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+            Timers.after(channel.eventLoop(), SAMPLE_MILLIS, () -> compare(channel, before)); // ends with the channel
         }
     }
 

@@ -11,7 +11,6 @@ import ch.qos.logback.core.read.ListAppender;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.ReplyProofs;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -24,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
+import org.apache.rocketmq.mqtt.cs.ClockedHost;
 import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,13 +39,12 @@ final class PermissionsTest {
     private final DenyingAuthorizer denials = new DenyingAuthorizer();
     private final AtomicLong clock = new AtomicLong();
     private final Permissions permissions = new Permissions(
-            Host.system(),
+            new ClockedHost(clock::get),
             ClientLimits.DEFAULTS,
             denials,
             ReplyProofs.local(),
             ClientEvents.UNUSED,
-            meters,
-            clock::get);
+            meters);
     private final Logger log = (Logger) LoggerFactory.getLogger(Permissions.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
 
@@ -146,13 +145,12 @@ final class PermissionsTest {
     @Test
     void closesEventsOfClientsWithoutRules() {
         Permissions open = new Permissions(
-                Host.system(),
+                new ClockedHost(clock::get),
                 ClientLimits.DEFAULTS,
                 Authorizer.OPEN,
                 ReplyProofs.local(),
                 ClientEvents.UNUSED,
-                meters,
-                clock::get);
+                meters);
         assertThat(open.subscribe(WHO, new TopicFilter("$SYS/brokers/#"), Qos.AT_MOST_ONCE))
                 .isNotNull();
         assertThat(open.publish(WHO, new TopicName("$SYS/brokers/x/clients/y/connected"), Qos.AT_MOST_ONCE, false))

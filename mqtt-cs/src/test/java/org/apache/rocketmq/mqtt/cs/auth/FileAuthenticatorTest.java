@@ -35,6 +35,7 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.ClockedHost;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,13 +87,12 @@ final class FileAuthenticatorTest {
 
     private FileAuthenticator open(boolean last) {
         FileAuthenticator made = new FileAuthenticator(
-                Host.system(),
+                new ClockedHost(nanos::get),
                 new FileAuthenticator.Settings(file, 1, ""),
                 StoredUsers.of(store.newFeed(), changes::add),
                 last,
                 rounds,
-                meters,
-                nanos::get);
+                meters);
         opened.add(made);
         return made;
     }

@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.ClockedHost;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,11 +64,9 @@ final class HttpAuthenticatorTest {
 
     private HttpAuthenticator open(URI url, Duration timeout, int maxPending, Duration remembered) {
         return new HttpAuthenticator(
-                Host.system(),
+                new ClockedHost(() -> NOW, nanos::get),
                 new HttpAuthSettings(url, "t0ken", timeout, maxPending, remembered),
-                meters,
-                () -> NOW,
-                nanos::get);
+                meters);
     }
 
     private void reopen(Duration timeout, int maxPending, Duration remembered) {

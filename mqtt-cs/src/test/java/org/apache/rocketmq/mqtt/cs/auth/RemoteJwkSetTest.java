@@ -18,10 +18,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.cs.ClockedHost;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +51,7 @@ final class RemoteJwkSetTest {
     }
 
     private RemoteJwkSet open() {
-        return new RemoteJwkSet(Host.system(), service.url(), Duration.ofMinutes(5), rounds, meters, nanos::get);
+        return new RemoteJwkSet(new ClockedHost(nanos::get), service.url(), Duration.ofMinutes(5), rounds, meters);
     }
 
     private static void awaitRefresh(RemoteJwkSet keys) {

@@ -115,7 +115,7 @@ final class GroupDispatcherTest {
 
     private static Member join(GroupDispatcher dispatcher, String name, int window) {
         Member member = new Member(name, window);
-        dispatcher.join(member);
+        dispatcher.join(member, false);
         return member;
     }
 
@@ -147,7 +147,7 @@ final class GroupDispatcherTest {
     void membersThatAreAlwaysReadyGetTheirTurns() {
         GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
         List<Member> members = List.of(new Member("one", 9), new Member("two", 9), new Member("three", 9));
-        members.forEach(dispatcher::join);
+        members.forEach(each -> dispatcher.join(each, false));
         List<String> got = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             dispatch(dispatcher, "a");
@@ -303,7 +303,7 @@ final class GroupDispatcherTest {
                 if (members.isEmpty() || choice == 0) {
                     Member member = new Member("member" + step, 1 + random.nextInt(4));
                     members.add(member);
-                    dispatcher.join(member);
+                    dispatcher.join(member, false);
                 } else if (choice == 1) {
                     dispatcher.leave(members.remove(random.nextInt(members.size())), random.nextBoolean());
                 } else if (choice < 6 && writable) {
@@ -317,7 +317,7 @@ final class GroupDispatcherTest {
                 dispatcher.sendToMembers();
             }
             Member last = new Member("last", 9);
-            dispatcher.join(last);
+            dispatcher.join(last, false);
             members.forEach(member -> dispatcher.leave(member, true));
             dispatcher.sendToMembers();
             while (!last.has.isEmpty()) {
@@ -343,7 +343,7 @@ final class GroupDispatcherTest {
         dispatcher.dispatch(late);
         dispatch(dispatcher, "b");
         Member member = new Member("member", 5);
-        dispatcher.join(member);
+        dispatcher.join(member, false);
         dispatcher.sendToMembers();
         assertThat(member.payloads()).containsExactly("b1");
         assertThat(finished).containsExactly(late);

@@ -66,7 +66,15 @@ final class ForwardDeletionTest {
             server.start();
             Forwarding forwarding = server.forward(stored, duties, forward -> target);
             finish(stored.put(version -> new Forward(
-                    "f", URI.create("http://127.0.0.1/"), List.of(new TopicFilter("a")), 1, "", "", version)));
+                    "f",
+                    URI.create("http://127.0.0.1/"),
+                    List.of(new TopicFilter("a")),
+                    1,
+                    "",
+                    "",
+                    version,
+                    Forward.Mode.LEGACY,
+                    1)));
             finish(forwarding.reload());
             await().until(() ->
                     !forwarding.running().toCompletableFuture().join().isEmpty());

@@ -119,7 +119,15 @@ final class ForwardsOfTenantsTest {
                     server.forward(stored, duties, forward -> forward.tenant().isDefault() ? ofDefault : ofAcme);
             for (Tenant each : List.of(Tenant.DEFAULT, ACME)) {
                 finish(stored.put(version -> new Forward(
-                                "f", URI.create("http://127.0.0.1/"), List.of(new TopicFilter("#")), 1, "", "", version)
+                                "f",
+                                URI.create("http://127.0.0.1/"),
+                                List.of(new TopicFilter("#")),
+                                1,
+                                "",
+                                "",
+                                version,
+                                Forward.Mode.LEGACY,
+                                1)
                         .in(each)));
             }
             finish(forwarding.reload());

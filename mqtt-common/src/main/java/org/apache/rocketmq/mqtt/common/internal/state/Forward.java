@@ -73,12 +73,6 @@ public record Forward(
         this(name, url, filters, batchSize, secret, token, version, mode, maxRequests, null);
     }
 
-    /** A forward that release 9dc8cae3 can run. */
-    public Forward(
-            String name, URI url, List<TopicFilter> filters, int batchSize, String secret, String token, long version) {
-        this(name, url, filters, batchSize, secret, token, version, Mode.LEGACY, 1);
-    }
-
     /** Only gateways of release 2.0.0 send the messages of a bridge in batches. */
     public static Forward ofBridge(String name, URI url, List<TopicFilter> outbound, long version, Bridge bridge) {
         return new Forward(name, url, outbound, BRIDGE_BATCH, "", "", version, Mode.BATCHED, 1, bridge);

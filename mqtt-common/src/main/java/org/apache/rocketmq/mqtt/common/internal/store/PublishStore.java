@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.Delays;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.port.Precedence;
@@ -287,7 +288,7 @@ public final class PublishStore {
      */
     private CompletionStage<Void> retainUnlessStored(
             Message message, Origin origin, Attempt once, @Nullable Person author) {
-        return invoke(() -> store.appendOnce(message, once.key(), true, () -> false))
+        return Stages.invoke(() -> store.appendOnce(message, once.key(), true, () -> false))
                 .exceptionallyCompose(fault -> GatewayException.of(fault).category() == Category.UNWANTED
                         ? retainAndAppend(message, origin, once, null, author)
                         : CompletableFuture.failedStage(fault));
@@ -394,7 +395,7 @@ public final class PublishStore {
      * older message, and so none of the client's next connection.
      */
     private CompletionStage<Message> retainByTime(Message message, long atMillis) {
-        return invoke(() -> retained.put(ReceiptRequest.removeFrom(message), new Origin.Backend(atMillis)))
+        return Stages.invoke(() -> retained.put(ReceiptRequest.removeFrom(message), new Origin.Backend(atMillis)))
                 .thenApply(none -> message);
     }
 
@@ -446,16 +447,16 @@ public final class PublishStore {
             return connectionEnded(message);
         }
         if (once == null) {
-            return invoke(() -> history == null ? store.append(message) : store.append(message, history));
+            return Stages.invoke(() -> history == null ? store.append(message) : store.append(message, history));
         }
         // If this process was paused since it received the message, another gateway may have stored it.
-        return invoke(() -> store.appendOnce(
+        return Stages.invoke(() -> store.appendOnce(
                 message, once.key(), once.mayBeStored() || pauses.pausedSince(once.receivedAt()), once));
     }
 
     /** Keeps a message out of the metadata if the store would refuse it afterwards. */
     private <T> CompletionStage<T> ifStorable(Message message, Supplier<CompletionStage<T>> call) {
-        return invoke(() -> {
+        return Stages.invoke(() -> {
             store.checkSize(message);
             return call.get();
         });
@@ -463,14 +464,5 @@ public final class PublishStore {
 
     private static CompletionStage<Message> after(@Nullable CompletionStage<Void> admission, Message message) {
         return admission == null ? CompletableFuture.completedStage(message) : admission.thenApply(admitted -> message);
-    }
-
-    /** An exception from a store becomes a failed stage. */
-    private static <T> CompletionStage<T> invoke(Supplier<CompletionStage<T>> call) {
-        try {
-            return call.get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedStage(e);
-        }
     }
 }

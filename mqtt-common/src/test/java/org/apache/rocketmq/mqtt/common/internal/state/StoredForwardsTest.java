@@ -18,7 +18,8 @@ final class StoredForwardsTest {
 
     private static final URI URL = URI.create("http://a/");
     private static final List<TopicFilter> FILTERS = List.of(new TopicFilter("a/#"));
-    private static final Forward LEGACY = new Forward("f", URL, FILTERS, 500, "secret", "token", 0);
+    private static final Forward LEGACY =
+            new Forward("f", URL, FILTERS, 500, "secret", "token", 0, Forward.Mode.LEGACY, 1);
 
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
     private final StoredForwards stored = new StoredForwards(metadata);

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 
 /**
@@ -120,16 +121,12 @@ public final class BrokenLinks {
     private void start(End end) {
         end.begunAtNanos = loop.ticker().nanoTime();
         running.add(end);
-        CompletionStage<Void> unused = PortCall.invoke(end.write).whenComplete((nothing, fault) -> {
+        CompletionStage<Void> unused = Stages.invoke(end.write).whenComplete((nothing, fault) -> {
             PortCall.execute(loop, () -> {
                 running.remove(end);
                 startWaiting();
             });
-            if (fault == null) {
-                end.done.complete(null);
-            } else {
-                end.done.completeExceptionally(fault);
-            }
+            Stages.complete(end.done, fault);
         });
     }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -89,11 +90,7 @@ public final class MessageHold {
     /** A message that comes meanwhile still gets in line. */
     private void release(@Nullable Throwable fault) {
         for (CompletableFuture<Void> next = held.poll(); next != null; next = held.poll()) {
-            if (fault == null) {
-                next.complete(null);
-            } else {
-                next.completeExceptionally(fault);
-            }
+            Stages.complete(next, fault);
         }
         released.complete(null);
     }
