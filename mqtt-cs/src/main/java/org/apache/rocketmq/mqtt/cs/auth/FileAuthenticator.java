@@ -75,7 +75,6 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
      */
     public FileAuthenticator(
             Host host, Settings settings, StoredUsers stored, boolean last, Scheduler scheduler, Meters meters) {
-
         this.fingerprints = new Fingerprints(host);
         this.random = host.secrets();
         this.stored = stored;

@@ -44,7 +44,6 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
     private final Semaphore permits;
     private final Fingerprints fingerprints;
     private final Cache<String, Verdict> verdicts;
-
     private final Counter full;
     private final Counter hits;
     private final Timer duration;
@@ -70,7 +69,6 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
                 .ticker(host::nanos)
                 .executor(Runnable::run)
                 .build();
-
         this.full = meters.discard("http_auth_full");
         this.hits = meters.counter("mqtt_auth_http_cache_hits");
         this.duration = meters.timer("mqtt_auth_http_duration");

@@ -30,7 +30,6 @@ final class StreamChannel extends AcceptedChannel implements FrontConnection, Li
     private final int port;
     private final String address;
     private final int heldMillis;
-
     private final UnreadBytes unread;
 
     /** Netty hides this buffer before it calls {@link #doClose}. */
