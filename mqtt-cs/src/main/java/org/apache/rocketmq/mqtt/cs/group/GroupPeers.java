@@ -8,9 +8,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
 /** Asks other gateways about groups, and limits the messages that are on the way to them. Safe for any thread. */
@@ -69,7 +69,7 @@ final class GroupPeers {
                         .toCompletableFuture());
             }
         }
-        CompletableFuture<Void> unused = CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
+        CompletionStage<Void> unused = Stages.all(answers)
                 .thenRun(() ->
                         found.complete(new SearchResult(null, answers.stream().anyMatch(CompletableFuture::join))));
         return found;
@@ -110,12 +110,12 @@ final class GroupPeers {
 
     /** Sends a request to another gateway. */
     CompletionStage<GroupAnswer> ask(String node, GroupCall call) {
-        return PortCall.invoke(() ->
+        return Stages.invoke(() ->
                 (call.group().isQueue() ? GroupProtocol.OF_QUEUES : GroupProtocol.SERVICE).ask(peers, node, call));
     }
 
     CompletionStage<QueueAnswer> ask(String node, GroupProtocol.RemoteRequest request) {
-        return PortCall.invoke(() -> GroupProtocol.REQUESTS.ask(peers, node, request));
+        return Stages.invoke(() -> GroupProtocol.REQUESTS.ask(peers, node, request));
     }
 
     String self() {

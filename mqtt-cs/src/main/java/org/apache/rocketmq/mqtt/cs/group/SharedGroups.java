@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -105,13 +103,10 @@ public final class SharedGroups {
 
     /** Gives up the groups that other gateways need. To be called when the last client has left this one. */
     public CompletionStage<Void> close() {
-        List<CompletableFuture<Void>> closing = new ArrayList<>();
-        for (Entry each : groups.values()) {
-            closing.add(each.group.close().toCompletableFuture());
-        }
+        List<CompletionStage<Void>> closing =
+                groups.values().stream().map(each -> each.group.close()).toList();
         // until then, the answers of members on other gateways must reach their groups
-        return CompletableFuture.allOf(closing.toArray(new CompletableFuture<?>[0]))
-                .thenRun(groups::clear);
+        return Stages.all(closing).thenRun(groups::clear);
     }
 
     private long sum(ToLongFunction<GroupStatus> figure) {
@@ -130,13 +125,10 @@ public final class SharedGroups {
 
     /** Those of the groups that this gateway reads whose ids pass a test, at this moment. */
     public CompletionStage<List<LocalSubscriptions.Group>> describe(Predicate<String> isWanted) {
-        List<CompletableFuture<Optional<LocalSubscriptions.Group>>> all = groups.values().stream()
+        return Stages.found(groups.values().stream()
                 .filter(entry -> isWanted.test(entry.group.name().toString()))
-                .map(entry -> entry.group.describe().toCompletableFuture())
-                .toList();
-        return Stages.all(all)
-                .thenApply(done ->
-                        all.stream().flatMap(each -> each.join().stream()).toList());
+                .map(entry -> entry.group.describe())
+                .toList());
     }
 
     /** Counts the backlogs for the {@link #status}. The result is a lower bound of all unfinished and unread messages. */

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -26,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck.ReturnCode;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
@@ -301,7 +303,7 @@ final class Session {
 
     private void prepareResume(
             SubscriptionResume resumption, SessionState state, StartPoint now, Absence absence, Runnable then) {
-        if (node.subscribeChecks().memory.allows(state.subscriptions().size())) {
+        if (node.subscribeChecks().memory().allows(state.subscriptions().size())) {
             resumption.prepare(state, now, absence, () -> subscribeAutomatically(state, then));
         } else {
             refuse(SubscriptionMemory.FULL);
@@ -446,10 +448,8 @@ final class Session {
     }
 
     private void cancelStartTimeout() {
-        if (startTimeout != null) {
-            startTimeout.cancel(false);
-            startTimeout = null;
-        }
+        Timers.cancel(startTimeout);
+        startTimeout = null;
     }
 
     private void writeRefused(Throwable fault) {
@@ -602,7 +602,7 @@ final class Session {
                         () -> node.host()
                                 .within(
                                         node.settings().takeoverTimeout(),
-                                        PortCall.invoke(() -> queues.currentPoint(since)))
+                                        Stages.invoke(() -> queues.currentPoint(since)))
                                 .handleAsync(
                                         (ends, late) -> late == null ? ends : queues.pointSince(since),
                                         connection.executor())

@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
+import org.apache.rocketmq.mqtt.cs.session.connection.ConnectedClient;
 
 /** What the subscriptions of one client use of their session and their gateway. Event loop only. */
 record SubscriptionContext(
@@ -44,5 +45,9 @@ record SubscriptionContext(
 
     Quotas quotas() {
         return loop.node().devices().quotas();
+    }
+
+    ConnectedClient client() {
+        return connection.client();
     }
 }
