@@ -96,22 +96,47 @@ record Command(
         return FLAGS.contains(option);
     }
 
-    static Command list(
-            String words,
-            List<String> parameters,
-            String path,
-            List<String> options,
-            List<String> columns,
-            String help) {
-        return new Command(words, parameters, "GET", path, options, columns, null, Addition.NONE, help);
+    /** @param usage the name in small letters, then the parameters, such as {@code clients show ID} */
+    static Command get(String usage, String path) {
+        return of(usage, "GET", path);
     }
 
-    static Command show(String words, List<String> parameters, String path, List<String> options, String help) {
-        return new Command(words, parameters, "GET", path, options, List.of(), null, Addition.NONE, help);
+    static Command put(String usage, String path) {
+        return of(usage, "PUT", path);
     }
 
-    Command with(String otherMethod) {
-        return new Command(words, parameters, otherMethod, path, options, columns, question, addition, help);
+    static Command post(String usage, String path) {
+        return of(usage, "POST", path);
+    }
+
+    static Command delete(String usage, String path) {
+        return of(usage, "DELETE", path);
+    }
+
+    private static Command of(String usage, String method, String path) {
+        List<String> all = List.of(usage.split(" "));
+        int named = (int) all.stream()
+                .takeWhile(word -> Character.isLowerCase(word.charAt(0)))
+                .count();
+        String words = String.join(" ", all.subList(0, named));
+        List<String> parameters = all.subList(named, all.size());
+        return new Command(words, parameters, method, path, List.of(), List.of(), null, Addition.NONE, "");
+    }
+
+    Command options(String... names) {
+        return new Command(words, parameters, method, path, List.of(names), columns, question, addition, help);
+    }
+
+    Command columns(String... names) {
+        return columns(List.of(names));
+    }
+
+    Command columns(List<String> names) {
+        return new Command(words, parameters, method, path, options, names, question, addition, help);
+    }
+
+    Command help(String sentence) {
+        return new Command(words, parameters, method, path, options, columns, question, addition, sentence);
     }
 
     /** @param asked question to confirm, in which the parameters are replaced */

@@ -26,449 +26,247 @@ final class Commands {
             List.of("storedAt", "message.topic", "message.publisher", "message.qos", "id", "message.payload");
 
     private static final List<Command> BASIC = List.of(
-            Command.show("status", List.of(), "/overview", List.of(), "whether all is well, with totals")
+            Command.get("status", "/overview")
+                    .help("whether all is well, with totals")
                     .with(Addition.ATTENTION),
-            Command.show(
-                    "cluster",
-                    List.of(),
-                    "/cluster",
-                    List.of(),
-                    "memory and processors of the gateways, members of the metadata, brokers with their findings, and the webhook"),
-            Command.list(
-                            "charts",
-                            List.of(),
-                            "/charts",
-                            List.of("period"),
-                            List.of("at", "connections", "received", "sent", "storeMillis", "backlog", "discarded"),
+            Command.get("cluster", "/cluster")
+                    .help(
+                            "memory and processors of the gateways, members of the metadata, brokers with their findings, and the webhook"),
+            Command.get("charts", "/charts")
+                    .options("period")
+                    .columns("at", "connections", "received", "sent", "storeMillis", "backlog", "discarded")
+                    .help(
                             "the figures of the last hour (or --period day, week), with restarts and drops of the connections")
                     .with(Addition.MARKS),
-            Command.list(
-                    "gateways",
-                    List.of(),
-                    "/gateways",
-                    List.of(),
-                    List.of("name", "host", "state", "version", "connections", "startedAt", "reason"),
-                    "the gateways, including those that failed recently"),
-            Command.show(
-                            "gateways drain",
-                            List.of("NAME"),
-                            "/gateways/{name}/draining",
-                            List.of(),
-                            "disconnects the clients of a gateway and refuses new ones, until \"gateways resume\"")
-                    .with("PUT")
+            Command.get("gateways", "/gateways")
+                    .columns("name", "host", "state", "version", "connections", "startedAt", "reason")
+                    .help("the gateways, including those that failed recently"),
+            Command.put("gateways drain NAME", "/gateways/{name}/draining")
+                    .help("disconnects the clients of a gateway and refuses new ones, until \"gateways resume\"")
                     .with(Addition.OTHER_GATEWAYS)
                     .confirmed("Disconnect all clients of NAME?"),
-            Command.show("gateways resume", List.of("NAME"), "/gateways/{name}/draining", List.of(), "ends that")
-                    .with("DELETE"),
-            Command.list(
-                    "fronts",
-                    List.of(),
-                    "/fronts",
-                    List.of(),
-                    List.of("name", "state", "version", "address", "connections", "links", "gateways", "lostAt"),
-                    "the fronts, including those that were lost"),
-            Command.show(
-                            "fronts forget",
-                            List.of("NAME"),
-                            "/fronts/{name}",
-                            List.of("reason"),
-                            "tells the gateways that a lost front is gone for good")
-                    .with("DELETE"),
-            Command.show(
-                            "brokers forget",
-                            List.of("NAME"),
-                            "/brokers/{name}",
-                            List.of("reason"),
-                            "tells the gateways that a broker was removed for good, with the messages that wait there")
-                    .with("DELETE"),
-            Command.list(
-                    "clients list",
-                    List.of(),
-                    "/clients",
-                    List.of("prefix", "state", "gateway", "user", "address", "sort", "after", "limit"),
-                    CLIENT_COLUMNS,
-                    "connected clients and stored sessions (--sort behind: those with the most waiting messages)"),
-            Command.show(
-                            "clients show",
-                            List.of("ID"),
-                            "/clients/{id}",
-                            List.of(),
-                            "connection, subscriptions and waiting messages of a client")
+            Command.delete("gateways resume NAME", "/gateways/{name}/draining").help("ends that"),
+            Command.get("fronts", "/fronts")
+                    .columns("name", "state", "version", "address", "connections", "links", "gateways", "lostAt")
+                    .help("the fronts, including those that were lost"),
+            Command.delete("fronts forget NAME", "/fronts/{name}")
+                    .options("reason")
+                    .help("tells the gateways that a lost front is gone for good"),
+            Command.delete("brokers forget NAME", "/brokers/{name}")
+                    .options("reason")
+                    .help("tells the gateways that a broker was removed for good, with the messages that wait there"),
+            Command.get("clients list", "/clients")
+                    .options("prefix", "state", "gateway", "user", "address", "sort", "after", "limit")
+                    .columns(CLIENT_COLUMNS)
+                    .help(
+                            "connected clients and stored sessions (--sort behind: those with the most waiting messages)"),
+            Command.get("clients show ID", "/clients/{id}")
+                    .help("connection, subscriptions and waiting messages of a client")
                     .with(Addition.RECENT_EVENTS),
-            Command.list(
-                    "clients diagnose",
-                    List.of("ID"),
-                    "/clients/{id}/diagnosis",
-                    List.of("language"),
-                    List.of("severity", "text", "advice"),
-                    "what is wrong with a client, in words"),
-            Command.list(
-                            "clients messages",
-                            List.of("ID"),
-                            "/clients/{id}/messages",
-                            List.of("direction", "after", "limit"),
-                            MESSAGE_COLUMNS,
-                            "the latest messages for a client, or those of it (--direction from)")
+            Command.get("clients diagnose ID", "/clients/{id}/diagnosis")
+                    .options("language")
+                    .columns("severity", "text", "advice")
+                    .help("what is wrong with a client, in words"),
+            Command.get("clients messages ID", "/clients/{id}/messages")
+                    .options("direction", "after", "limit")
+                    .columns(MESSAGE_COLUMNS)
+                    .help("the latest messages for a client, or those of it (--direction from)")
                     .with(Addition.ONE_PAGE),
-            Command.list(
-                    "clients events",
-                    List.of("ID"),
-                    "/clients/{id}/events",
-                    List.of("limit"),
-                    List.of("at", "kind", "gateway", "address", "reason", "otherAddress", "count", "detail"),
-                    "recent connections of a client, why they ended, and what the rules denied"),
-            Command.list(
-                    "clients inflight",
-                    List.of("ID"),
-                    "/clients/{id}/inflight",
-                    List.of(),
-                    List.of("packetId", "qos", "state", "topic", "payloadBytes", "storedAt", "sentAt"),
-                    "messages that were sent and not acknowledged"),
-            Command.list(
-                    "clients deadletters",
-                    List.of("ID"),
-                    "/clients/{id}/deadletters",
-                    List.of("limit"),
-                    List.of("givenUpAt", "message.topic", "reason", "id"),
-                    "messages that were given up for a client"),
-            Command.show(
-                            "clients redeliver",
-                            List.of("ID", "MESSAGE"),
-                            "/clients/{id}/deadletters/{message}/redeliver",
-                            List.of("reason"),
-                            "delivers a dead letter to its client again")
-                    .with("POST"),
-            Command.show(
-                            "clients redeliver-all",
-                            List.of("ID"),
-                            "/clients/{id}/deadletters/redeliver",
-                            List.of("reason"),
-                            "delivers the latest 1,000 dead letters of a client again")
-                    .with("POST")
+            Command.get("clients events ID", "/clients/{id}/events")
+                    .options("limit")
+                    .columns("at", "kind", "gateway", "address", "reason", "otherAddress", "count", "detail")
+                    .help("recent connections of a client, why they ended, and what the rules denied"),
+            Command.get("clients inflight ID", "/clients/{id}/inflight")
+                    .columns("packetId", "qos", "state", "topic", "payloadBytes", "storedAt", "sentAt")
+                    .help("messages that were sent and not acknowledged"),
+            Command.get("clients deadletters ID", "/clients/{id}/deadletters")
+                    .options("limit")
+                    .columns("givenUpAt", "message.topic", "reason", "id")
+                    .help("messages that were given up for a client"),
+            Command.post("clients redeliver ID MESSAGE", "/clients/{id}/deadletters/{message}/redeliver")
+                    .options("reason")
+                    .help("delivers a dead letter to its client again"),
+            Command.post("clients redeliver-all ID", "/clients/{id}/deadletters/redeliver")
+                    .options("reason")
+                    .help("delivers the latest 1,000 dead letters of a client again")
                     .confirmed("Deliver all dead letters of ID again?"),
-            Command.show(
-                            "clients disconnect",
-                            List.of("ID"),
-                            "/clients/{id}/connection",
-                            List.of("no-will", "reason"),
-                            "closes the connection; the client may connect again")
-                    .with("DELETE"),
-            Command.show(
-                            "clients forget",
-                            List.of("ID"),
-                            "/clients/{id}",
-                            List.of("reason"),
-                            "disconnects a client and deletes its session")
-                    .with("DELETE")
+            Command.delete("clients disconnect ID", "/clients/{id}/connection")
+                    .options("no-will", "reason")
+                    .help("closes the connection; the client may connect again"),
+            Command.delete("clients forget ID", "/clients/{id}")
+                    .options("reason")
+                    .help("disconnects a client and deletes its session")
                     .confirmed("Delete the session of ID, with its subscriptions and waiting messages?"),
-            Command.list(
-                    "refusals",
-                    List.of(),
-                    "/refusals",
-                    List.of("client", "address", "limit"),
-                    List.of("count", "client", "address", "reason", "detail", "at"),
-                    "connections that were refused in 10 minutes, the most frequent first"),
-            Command.list(
-                    "groups list",
-                    List.of(),
-                    "/groups",
-                    List.of("limit"),
-                    List.of("id", "members", "behind", "oldestAt", "arrivingPerSecond", "finishedPerSecond", "gateway"),
-                    "shared groups, also those without connected members"),
-            Command.show(
-                    "groups show",
-                    List.of("ID"),
-                    "/groups/{id}",
-                    List.of("language"),
-                    "whether a group such as '$share/workers/orders/#' keeps up, and its members"),
-            Command.show(
-                            "groups move",
-                            List.of("ID"),
-                            "/groups/{id}/position",
-                            List.of("to", "reason"),
-                            "skips the waiting messages of a group (--to now), or delivers those since a time again")
-                    .with("PUT")
+            Command.get("refusals", "/refusals")
+                    .options("client", "address", "limit")
+                    .columns("count", "client", "address", "reason", "detail", "at")
+                    .help("connections that were refused in 10 minutes, the most frequent first"),
+            Command.get("groups list", "/groups")
+                    .options("limit")
+                    .columns("id", "members", "behind", "oldestAt", "arrivingPerSecond", "finishedPerSecond", "gateway")
+                    .help("shared groups, also those without connected members"),
+            Command.get("groups show ID", "/groups/{id}")
+                    .options("language")
+                    .help("whether a group such as '$share/workers/orders/#' keeps up, and its members"),
+            Command.put("groups move ID", "/groups/{id}/position")
+                    .options("to", "reason")
+                    .help("skips the waiting messages of a group (--to now), or delivers those since a time again")
                     .confirmed("Move the position of ID?"),
-            Command.show(
-                            "groups delete",
-                            List.of("ID"),
-                            "/groups/{id}",
-                            List.of("reason"),
-                            "deletes a group; members that are connected continue with new messages")
-                    .with("DELETE")
+            Command.delete("groups delete ID", "/groups/{id}")
+                    .options("reason")
+                    .help("deletes a group; members that are connected continue with new messages")
                     .confirmed("Delete ID, with its waiting messages?"),
-            Command.show(
-                            "topics open",
-                            List.of("NAME"),
-                            "/open-topics/{name}",
-                            List.of("reason"),
-                            "lets devices reach a RocketMQ topic that no gateway has created, or that is younger than a backup")
-                    .with("PUT"),
-            Command.list(
-                    "topics",
-                    List.of(),
-                    "/topics",
-                    List.of("prefix", "limit"),
-                    List.of("topic", "hasChildren", "messagesPerSecond", "subscriptions", "retained.payload"),
-                    "the first level of the topics, or the one after a prefix such as plant/"),
-            Command.list(
-                            "messages list",
-                            List.of("TOPIC"),
-                            "/messages?topic={topic}",
-                            List.of("after", "limit"),
-                            MESSAGE_COLUMNS,
-                            "the latest messages of a topic (--after: those before a time)")
+            Command.put("topics open NAME", "/open-topics/{name}")
+                    .options("reason")
+                    .help(
+                            "lets devices reach a RocketMQ topic that no gateway has created, or that is younger than a backup"),
+            Command.get("topics", "/topics")
+                    .options("prefix", "limit")
+                    .columns("topic", "hasChildren", "messagesPerSecond", "subscriptions", "retained.payload")
+                    .help("the first level of the topics, or the one after a prefix such as plant/"),
+            Command.get("messages list TOPIC", "/messages?topic={topic}")
+                    .options("after", "limit")
+                    .columns(MESSAGE_COLUMNS)
+                    .help("the latest messages of a topic (--after: those before a time)")
                     .with(Addition.ONE_PAGE),
-            Command.show(
-                            "publish",
-                            List.of("TOPIC", "BODY"),
-                            "/publish?topic={topic}",
-                            List.of(
-                                    "qos",
-                                    "retain",
-                                    "responseTopic",
-                                    "correlationData",
-                                    "delaySeconds",
-                                    "receipt",
-                                    "wait",
-                                    "timeoutSeconds"),
-                            "publishes a message, and prints its id when it is stored; --receipt true asks for receipts; --wait receipt or answer fails unless the device confirms or answers")
-                    .with("POST"),
-            Command.show("messages show", List.of("ID"), "/messages/{id}", List.of(), "a stored message"),
-            Command.show(
-                    "messages why",
-                    List.of("ID", "CLIENT"),
-                    "/messages/{id}/deliveries?client={client}",
-                    List.of(),
-                    "why a client received a message, or did not"),
-            Command.list(
-                    "subscribers",
-                    List.of("TOPIC"),
-                    "/subscribers?topic={topic}",
-                    List.of("limit"),
-                    List.of("client", "filter", "qos", "gateway"),
-                    "connected clients that receive the messages of a topic"),
-            Command.list(
-                    "top behind",
-                    List.of(),
-                    "/top/behind",
-                    List.of("limit"),
-                    List.of("value=waiting", "client", "gateway"),
-                    "connected clients with the most waiting messages"),
-            Command.list(
-                    "top rate",
-                    List.of(),
-                    "/top/rate",
-                    List.of("by", "limit"),
-                    List.of("value=messagesPerSecond", "bytesPerSecond", "client", "gateway"),
-                    "connected clients that publish most messages per second (or --by bytes), in the last minute"),
-            Command.list(
-                    "top reconnects",
-                    List.of(),
-                    "/top/reconnects",
-                    List.of("by", "limit"),
-                    List.of("value=connects", "withoutDisconnect", "client", "reason", "takeovers", "addresses"),
-                    "clients that connected most often in 10 minutes (--by withoutDisconnect: and did not leave with a"
-                            + " DISCONNECT); several addresses: several devices with one id"),
-            Command.list(
-                    "top denied",
-                    List.of(),
-                    "/top/denied",
-                    List.of("limit"),
-                    List.of("value=denials", "client", "last.action", "last.topic", "last.rule"),
-                    "clients whose requests the rules denied in 10 minutes"),
-            Command.list(
-                    "retained list",
-                    List.of(),
-                    "/retained",
-                    List.of("filter", "limit"),
-                    List.of("topic", "qos", "payloadBytes", "publisher", "expiresAt"),
-                    "retained messages"),
-            Command.show(
-                    "retained show",
-                    List.of("TOPIC"),
-                    "/retained/message?topic={topic}",
-                    List.of(),
-                    "a retained message with its payload"),
-            Command.show(
-                    "retained deleted",
-                    List.of("TOPIC"),
-                    "/retained/deleted?topic={topic}",
-                    List.of(),
-                    "the last retained message of a topic, also if a device has deleted it"),
-            Command.show(
-                            "retained delete",
-                            List.of("TOPIC"),
-                            "/retained/message?topic={topic}",
-                            List.of("reason"),
-                            "deletes a retained message; \"retained restore\" stores it again")
-                    .with("DELETE"),
-            Command.show(
-                            "retained restore",
-                            List.of("TOPIC", Command.OPTIONAL_BODY),
-                            "/retained/message?topic={topic}",
-                            List.of("reason"),
-                            "restores the last retained message of a topic, or one that was printed with -o json")
-                    .with("PUT"),
-            Command.show(
-                            "clients move",
-                            List.of("ID"),
-                            "/clients/{id}/position",
-                            List.of("to", "reason"),
-                            "skips waiting messages (--to now), or delivers those since a time again")
-                    .with("PUT")
+            Command.post("publish TOPIC BODY", "/publish?topic={topic}")
+                    .options(
+                            "qos",
+                            "retain",
+                            "responseTopic",
+                            "correlationData",
+                            "delaySeconds",
+                            "receipt",
+                            "wait",
+                            "timeoutSeconds")
+                    .help(
+                            "publishes a message, and prints its id when it is stored; --receipt true asks for receipts; --wait receipt or answer fails unless the device confirms or answers"),
+            Command.get("messages show ID", "/messages/{id}").help("a stored message"),
+            Command.get("messages why ID CLIENT", "/messages/{id}/deliveries?client={client}")
+                    .help("why a client received a message, or did not"),
+            Command.get("subscribers TOPIC", "/subscribers?topic={topic}")
+                    .options("limit")
+                    .columns("client", "filter", "qos", "gateway")
+                    .help("connected clients that receive the messages of a topic"),
+            Command.get("top behind", "/top/behind")
+                    .options("limit")
+                    .columns("value=waiting", "client", "gateway")
+                    .help("connected clients with the most waiting messages"),
+            Command.get("top rate", "/top/rate")
+                    .options("by", "limit")
+                    .columns("value=messagesPerSecond", "bytesPerSecond", "client", "gateway")
+                    .help(
+                            "connected clients that publish most messages per second (or --by bytes), in the last minute"),
+            Command.get("top reconnects", "/top/reconnects")
+                    .options("by", "limit")
+                    .columns("value=connects", "withoutDisconnect", "client", "reason", "takeovers", "addresses")
+                    .help(
+                            "clients that connected most often in 10 minutes (--by withoutDisconnect: and did not leave with a"
+                                    + " DISCONNECT); several addresses: several devices with one id"),
+            Command.get("top denied", "/top/denied")
+                    .options("limit")
+                    .columns("value=denials", "client", "last.action", "last.topic", "last.rule")
+                    .help("clients whose requests the rules denied in 10 minutes"),
+            Command.get("retained list", "/retained")
+                    .options("filter", "limit")
+                    .columns("topic", "qos", "payloadBytes", "publisher", "expiresAt")
+                    .help("retained messages"),
+            Command.get("retained show TOPIC", "/retained/message?topic={topic}")
+                    .help("a retained message with its payload"),
+            Command.get("retained deleted TOPIC", "/retained/deleted?topic={topic}")
+                    .help("the last retained message of a topic, also if a device has deleted it"),
+            Command.delete("retained delete TOPIC", "/retained/message?topic={topic}")
+                    .options("reason")
+                    .help("deletes a retained message; \"retained restore\" stores it again"),
+            Command.put("retained restore TOPIC " + Command.OPTIONAL_BODY, "/retained/message?topic={topic}")
+                    .options("reason")
+                    .help("restores the last retained message of a topic, or one that was printed with -o json"),
+            Command.put("clients move ID", "/clients/{id}/position")
+                    .options("to", "reason")
+                    .help("skips waiting messages (--to now), or delivers those since a time again")
                     .confirmed("Disconnect ID and move its position?"),
-            Command.list(
-                    "traces list",
-                    List.of(),
-                    "/traces",
-                    List.of(),
-                    List.of("name", "client", "filter", "until", "steps", "dropped"),
-                    "all traces"),
-            Command.show(
-                            "traces start",
-                            List.of("NAME"),
-                            "/traces/{name}",
-                            List.of("client", "filter", "until"),
-                            "records what happens to a client, or to the topics that match a filter, for an hour")
-                    .with("PUT"),
-            Command.list(
-                    "traces show",
-                    List.of("NAME"),
-                    "/traces/{name}",
-                    List.of("limit"),
-                    List.of("at", "kind", "client", "topic", "qos", "packetId", "messageId", "detail", "gateway"),
-                    "what a trace has recorded, the latest first"),
-            Command.show(
-                            "traces stop",
-                            List.of("NAME"),
-                            "/traces/{name}",
-                            List.of("reason"),
-                            "ends a trace and deletes what it has recorded")
-                    .with("DELETE")
+            Command.get("traces list", "/traces")
+                    .columns("name", "client", "filter", "until", "steps", "dropped")
+                    .help("all traces"),
+            Command.put("traces start NAME", "/traces/{name}")
+                    .options("client", "filter", "until")
+                    .help("records what happens to a client, or to the topics that match a filter, for an hour"),
+            Command.get("traces show NAME", "/traces/{name}")
+                    .options("limit")
+                    .columns("at", "kind", "client", "topic", "qos", "packetId", "messageId", "detail", "gateway")
+                    .help("what a trace has recorded, the latest first"),
+            Command.delete("traces stop NAME", "/traces/{name}")
+                    .options("reason")
+                    .help("ends a trace and deletes what it has recorded")
                     .confirmed("End the trace NAME, and delete what it has recorded?"),
-            Command.list("bans list", List.of(), "/bans", List.of(), List.of("kind", "who", "until"), "all bans"),
-            Command.show(
-                            "bans add",
-                            List.of("KIND", "WHO"),
-                            "/bans/{kind}/{who}",
-                            List.of("until", "reason"),
-                            "bans a client, user or address, and disconnects it")
-                    .with("PUT")
+            Command.get("bans list", "/bans").columns("kind", "who", "until").help("all bans"),
+            Command.put("bans add KIND WHO", "/bans/{kind}/{who}")
+                    .options("until", "reason")
+                    .help("bans a client, user or address, and disconnects it")
                     .confirmed("Ban the KIND WHO?"),
-            Command.show("bans remove", List.of("KIND", "WHO"), "/bans/{kind}/{who}", List.of(), "ends a ban")
-                    .with("DELETE"),
-            Command.list(
-                    "users list",
-                    List.of(),
-                    "/users",
-                    List.of("prefix", "limit"),
-                    List.of("name", "source", "missingOn"),
-                    "the users of auth=file"),
-            Command.show(
-                            "users add",
-                            List.of("NAME", Command.PASSWORD),
-                            "/users/{name}",
-                            List.of("scram", "reason"),
-                            "adds a user for all gateways, or changes its password")
-                    .with("PUT"),
-            Command.show(
-                            "users remove",
-                            List.of("NAME"),
-                            "/users/{name}",
-                            List.of("useFile", "reason"),
-                            "removes a user and ends its connections; with --useFile, a line in usersFile counts again")
-                    .with("DELETE")
+            Command.delete("bans remove KIND WHO", "/bans/{kind}/{who}").help("ends a ban"),
+            Command.get("users list", "/users")
+                    .options("prefix", "limit")
+                    .columns("name", "source", "missingOn")
+                    .help("the users of auth=file"),
+            Command.put("users add NAME " + Command.PASSWORD, "/users/{name}")
+                    .options("scram", "reason")
+                    .help("adds a user for all gateways, or changes its password"),
+            Command.delete("users remove NAME", "/users/{name}")
+                    .options("useFile", "reason")
+                    .help("removes a user and ends its connections; with --useFile, a line in usersFile counts again")
                     .confirmed("Remove the user NAME?"),
-            Command.list(
-                    "rules list",
-                    List.of(),
-                    "/rules",
-                    List.of("gateway", "limit"),
-                    List.of("line", "text", "warning", "isStored"),
-                    "the access rules that are in use"),
-            Command.show("rules get", List.of(), "/rules/stored", List.of(), "prints the stored rules")
+            Command.get("rules list", "/rules")
+                    .options("gateway", "limit")
+                    .columns("line", "text", "warning", "isStored")
+                    .help("the access rules that are in use"),
+            Command.get("rules get", "/rules/stored")
+                    .help("prints the stored rules")
                     .with(Command.Addition.ONLY_TEXT),
-            Command.show(
-                            "rules preview",
-                            List.of(Command.TEXT_FILE),
-                            "/rules/preview",
-                            List.of(),
-                            "which connected clients would lose a right by rules set with this file")
-                    .with("POST"),
-            Command.show(
-                            "rules set",
-                            List.of(Command.TEXT_FILE),
-                            "/rules/stored",
-                            List.of("revision", "reason"),
-                            "replaces the stored rules of all gateways by those in a file (-: standard input)")
-                    .with("PUT")
+            Command.post("rules preview " + Command.TEXT_FILE, "/rules/preview")
+                    .help("which connected clients would lose a right by rules set with this file"),
+            Command.put("rules set " + Command.TEXT_FILE, "/rules/stored")
+                    .options("revision", "reason")
+                    .help("replaces the stored rules of all gateways by those in a file (-: standard input)")
                     .confirmed("Replace the stored rules? Clients lose the subscriptions that the new ones forbid."),
-            Command.show(
-                    "rules check",
-                    List.of("CLIENT", "ACTION", "TOPIC"),
-                    "/rules/decision?client={client}&action={action}&topic={topic}",
-                    List.of("user", "address", "qos", "retain"),
-                    "whether a client may publish, subscribe, or consume, purge or delete a queue (ACTION), and by which rule"),
-            Command.show(
-                    "listeners",
-                    List.of(),
-                    "/listeners",
-                    List.of("gateway"),
-                    "authentication, listeners, and certificates with their expiry"),
-            Command.list(
-                    "settings",
-                    List.of(),
-                    "/settings",
-                    List.of("gateway"),
-                    List.of("key", "source", "value"),
-                    "the settings in effect, without secrets"),
-            Command.list(
-                    "tokens list",
-                    List.of(),
-                    "/tokens",
-                    List.of(),
-                    List.of("name", "role", "expiresAt", "source"),
-                    "tokens of the API"),
-            Command.show(
-                            "tokens create",
-                            List.of("NAME"),
-                            "/tokens/{name}",
-                            List.of("role", "expiresAt"),
-                            "creates a token (role: viewer, publisher, operator or admin), or replaces it")
-                    .with("PUT"),
-            Command.show(
-                            "tokens delete",
-                            List.of("NAME"),
-                            "/tokens/{name}",
-                            List.of("useFile"),
-                            "deletes a token; with --useFile, a line in apiTokensFile counts again")
-                    .with("DELETE"),
-            Command.list(
-                    "audit",
-                    List.of(),
-                    "/audit",
-                    List.of("kind", "who", "text", "limit"),
-                    List.of("at", "gateway", "who", "address", "action", "result", "reason", "count", "via"),
-                    "changes (--kind change), publishes (publish), and sign-ins and refused requests (access)"));
+            Command.get(
+                            "rules check CLIENT ACTION TOPIC",
+                            "/rules/decision?client={client}&action={action}&topic={topic}")
+                    .options("user", "address", "qos", "retain")
+                    .help(
+                            "whether a client may publish, subscribe, or consume, purge or delete a queue (ACTION), and by which rule"),
+            Command.get("listeners", "/listeners")
+                    .options("gateway")
+                    .help("authentication, listeners, and certificates with their expiry"),
+            Command.get("settings", "/settings")
+                    .options("gateway")
+                    .columns("key", "source", "value")
+                    .help("the settings in effect, without secrets"),
+            Command.get("tokens list", "/tokens")
+                    .columns("name", "role", "expiresAt", "source")
+                    .help("tokens of the API"),
+            Command.put("tokens create NAME", "/tokens/{name}")
+                    .options("role", "expiresAt")
+                    .help("creates a token (role: viewer, publisher, operator or admin), or replaces it"),
+            Command.delete("tokens delete NAME", "/tokens/{name}")
+                    .options("useFile")
+                    .help("deletes a token; with --useFile, a line in apiTokensFile counts again"),
+            Command.get("audit", "/audit")
+                    .options("kind", "who", "text", "limit")
+                    .columns("at", "gateway", "who", "address", "action", "result", "reason", "count", "via")
+                    .help("changes (--kind change), publishes (publish), and sign-ins and refused requests (access)"));
 
     /** It sends many requests, and its options are not those of the route. */
-    static final Command IMPORT = Command.show(
-                    "import",
-                    List.of(Command.FILES),
-                    "/users/import",
-                    List.of("hash", "salt", "partial", "overwrite", "print", "reason"),
-                    "stores the users and rules in files of mosquitto or EMQX; --print users or rules only translates them")
-            .with("POST");
+    static final Command IMPORT = Command.post("import " + Command.FILES, "/users/import")
+            .options("hash", "salt", "partial", "overwrite", "print", "reason")
+            .help(
+                    "stores the users and rules in files of mosquitto or EMQX; --print users or rules only translates them");
 
     /** Like {@link #IMPORT}. */
-    static final Command GENERATE_USERS = Command.show(
-                    "users generate",
-                    List.of("NAMES"),
-                    "/users/import",
-                    List.of("overwrite", "reason"),
-                    "adds the users of a fleet from a file with a name in each line (-: standard input), and prints their random passwords")
-            .with("POST");
+    static final Command GENERATE_USERS = Command.post("users generate NAMES", "/users/import")
+            .options("overwrite", "reason")
+            .help(
+                    "adds the users of a fleet from a file with a name in each line (-: standard input), and prints their random passwords");
 
     static final List<Command> ALL = Stream.of(
                     BASIC,

@@ -7,61 +7,32 @@ import java.util.List;
 final class DeviceCommands {
 
     static final List<Command> ALL = List.of(
-            Command.show(
-                            "clients subscribe",
-                            List.of("ID", "FILTER"),
-                            "/clients/{id}/subscriptions",
-                            List.of("qos", "reason"),
-                            "subscribes a client, also before its first connection; a filter such as '$s/-15m/plant/#' starts a replay")
-                    .with("PUT"),
-            Command.show(
-                            "clients unsubscribe",
-                            List.of("ID", "FILTER"),
-                            "/clients/{id}/subscriptions?filter={filter}",
-                            List.of("reason"),
-                            "ends a subscription or a replay of a client, with the messages that wait in it")
-                    .with("DELETE"),
-            Command.list(
-                    "replays",
-                    List.of(),
-                    "/replays",
-                    List.of("limit"),
-                    List.of("client", "filter", "isLive", "messages", "storedAt", "gateway", "problem"),
-                    "the replays of connected clients, and how far they are"),
-            Command.list(
-                    "delayed list",
-                    List.of(),
-                    "/delayed",
-                    List.of("client", "prefix", "limit"),
-                    List.of("dueAt", "message.topic", "message.publisher", "id", "message.payload"),
-                    "messages that wait for their time, the next one first; --prefix: of their topics"),
-            Command.show("delayed show", List.of("ID"), "/delayed/{id}", List.of(), "a delayed message"),
-            Command.show(
-                            "delayed cancel",
-                            List.of("ID"),
-                            "/delayed/{id}",
-                            List.of("reason"),
-                            "deletes a delayed message before it is published")
-                    .with("DELETE"),
-            Command.list(
-                    "receipts list",
-                    List.of(),
-                    "/receipts",
-                    List.of("limit"),
-                    List.of("deadline", "topic", "client", "reference", "message"),
-                    "messages whose receipt is awaited"),
-            Command.show(
-                    "receipts show",
-                    List.of("ID"),
-                    "/receipts/{id}",
-                    List.of(),
-                    "the receipts of the message with this id"),
-            Command.list(
-                    "forwards list",
-                    List.of(),
-                    "/forwards",
-                    List.of(),
-                    List.of(
+            Command.put("clients subscribe ID FILTER", "/clients/{id}/subscriptions")
+                    .options("qos", "reason")
+                    .help(
+                            "subscribes a client, also before its first connection; a filter such as '$s/-15m/plant/#' starts a replay"),
+            Command.delete("clients unsubscribe ID FILTER", "/clients/{id}/subscriptions?filter={filter}")
+                    .options("reason")
+                    .help("ends a subscription or a replay of a client, with the messages that wait in it"),
+            Command.get("replays", "/replays")
+                    .options("limit")
+                    .columns("client", "filter", "isLive", "messages", "storedAt", "gateway", "problem")
+                    .help("the replays of connected clients, and how far they are"),
+            Command.get("delayed list", "/delayed")
+                    .options("client", "prefix", "limit")
+                    .columns("dueAt", "message.topic", "message.publisher", "id", "message.payload")
+                    .help("messages that wait for their time, the next one first; --prefix: of their topics"),
+            Command.get("delayed show ID", "/delayed/{id}").help("a delayed message"),
+            Command.delete("delayed cancel ID", "/delayed/{id}")
+                    .options("reason")
+                    .help("deletes a delayed message before it is published"),
+            Command.get("receipts list", "/receipts")
+                    .options("limit")
+                    .columns("deadline", "topic", "client", "reference", "message")
+                    .help("messages whose receipt is awaited"),
+            Command.get("receipts show ID", "/receipts/{id}").help("the receipts of the message with this id"),
+            Command.get("forwards list", "/forwards")
+                    .columns(
                             "name",
                             "url",
                             "filters",
@@ -71,80 +42,57 @@ final class DeviceCommands {
                             "behind",
                             "oldestAt",
                             "deadLetters",
-                            "problem"),
-                    "the HTTP receivers of messages, and the bridges; one without a gateway does not run"),
-            Command.show(
-                    "forwards show", List.of("NAME"), "/forwards/{name}", List.of(), "a forward, without its secrets"),
-            Command.show(
-                            "forwards save",
-                            List.of("NAME", "URL", Command.FILTERS),
-                            "/forwards/{name}",
-                            List.of("mode", "batchSize", "maxRequests", "secretFile", "tokenFile", "reason"),
+                            "problem")
+                    .help("the HTTP receivers of messages, and the bridges; one without a gateway does not run"),
+            Command.get("forwards show NAME", "/forwards/{name}").help("a forward, without its secrets"),
+            Command.put("forwards save NAME URL " + Command.FILTERS, "/forwards/{name}")
+                    .options("mode", "batchSize", "maxRequests", "secretFile", "tokenFile", "reason")
+                    .help(
                             "adds or replaces a forward; --mode binary suits most receivers, and without a mode they get batches; secret and token stay unless the URL changes, and an empty file removes them")
-                    .with("PUT")
                     .with(Command.Addition.MODE_WARNING),
-            Command.show(
-                            "forwards bridge",
-                            List.of("NAME", "URL", Command.DIRECTED_FILTERS),
-                            "/forwards/{name}",
-                            List.of(
-                                    "localPrefix",
-                                    "remotePrefix",
-                                    "qos",
-                                    "no-retain",
-                                    "no-queueQos0",
-                                    "relay",
-                                    "clientId",
-                                    "username",
-                                    "passwordFile",
-                                    "trustedCertificatesFile",
-                                    "certificateFile",
-                                    "keyFile",
-                                    "reason"),
+            Command.put("forwards bridge NAME URL " + Command.DIRECTED_FILTERS, "/forwards/{name}")
+                    .options(
+                            "localPrefix",
+                            "remotePrefix",
+                            "qos",
+                            "no-retain",
+                            "no-queueQos0",
+                            "relay",
+                            "clientId",
+                            "username",
+                            "passwordFile",
+                            "trustedCertificatesFile",
+                            "certificateFile",
+                            "keyFile",
+                            "reason")
+                    .help(
                             "adds or replaces a bridge to an mqtt:// or mqtts:// URL, with filters such as out:a/#, in:b/# and both:c/#; login and certificates stay unless the URL changes")
-                    .with("PUT")
                     .with(Command.Addition.BRIDGE_STATE),
-            Command.show(
-                            "forwards test",
-                            List.of("NAME", Command.OPTIONAL_BODY),
-                            "/forwards/{name}/test",
-                            List.of("topic", "contentType", "reason"),
-                            "sends a test message to the receiver and shows its answer; fails unless it is accepted")
-                    .with("POST")
+            Command.post("forwards test NAME " + Command.OPTIONAL_BODY, "/forwards/{name}/test")
+                    .options("topic", "contentType", "reason")
+                    .help("sends a test message to the receiver and shows its answer; fails unless it is accepted")
                     .with(Command.Addition.ACCEPTANCE),
-            Command.show("forwards delete", List.of("NAME"), "/forwards/{name}", List.of("reason"), "deletes a forward")
-                    .with("DELETE")
+            Command.delete("forwards delete NAME", "/forwards/{name}")
+                    .options("reason")
+                    .help("deletes a forward")
                     .with(Command.Addition.DELETED)
                     .confirmed("Delete the forward NAME, with its waiting messages?"),
-            Command.show(
-                            "forwards move",
-                            List.of(Command.FORWARD),
-                            "/clients/{id}/position",
-                            List.of("to", "reason"),
-                            "skips the waiting messages of a forward (--to now), or sends those since a time again")
-                    .with("PUT")
+            Command.put("forwards move " + Command.FORWARD, "/clients/{id}/position")
+                    .options("to", "reason")
+                    .help("skips the waiting messages of a forward (--to now), or sends those since a time again")
                     .confirmed("Move the position of FORWARD?"),
-            Command.list(
-                    "forwards deadletters",
-                    List.of(Command.FORWARD),
-                    "/clients/{id}/deadletters",
-                    List.of("limit"),
-                    List.of("givenUpAt", "message.topic", "reason", "id"),
-                    "messages that the receiver refused"),
-            Command.show(
-                            "forwards redeliver",
-                            List.of(Command.FORWARD, "MESSAGE"),
-                            "/clients/{id}/deadletters/{message}/redeliver",
-                            List.of("reason"),
-                            "sends a dead letter to the receiver again")
-                    .with("POST"),
-            Command.show(
-                            "forwards redeliver-all",
-                            List.of(Command.FORWARD),
-                            "/clients/{id}/deadletters/redeliver",
-                            List.of("reason"),
-                            "sends the latest 1,000 dead letters of a forward again")
-                    .with("POST")
+            Command.get("forwards deadletters " + Command.FORWARD, "/clients/{id}/deadletters")
+                    .options("limit")
+                    .columns("givenUpAt", "message.topic", "reason", "id")
+                    .help("messages that the receiver refused"),
+            Command.post(
+                            "forwards redeliver " + Command.FORWARD + " MESSAGE",
+                            "/clients/{id}/deadletters/{message}/redeliver")
+                    .options("reason")
+                    .help("sends a dead letter to the receiver again"),
+            Command.post("forwards redeliver-all " + Command.FORWARD, "/clients/{id}/deadletters/redeliver")
+                    .options("reason")
+                    .help("sends the latest 1,000 dead letters of a forward again")
                     .confirmed("Send all dead letters of FORWARD again?"));
 
     private DeviceCommands() {}

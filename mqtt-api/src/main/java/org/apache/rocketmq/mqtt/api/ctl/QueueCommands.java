@@ -7,56 +7,31 @@ import java.util.List;
 final class QueueCommands {
 
     static final List<Command> ALL = List.of(
-            Command.list(
-                    "queues list",
-                    List.of(),
-                    "/queues",
-                    List.of("limit"),
-                    List.of("name", "consumers", "waiting", "unacknowledged", "deadLetters", "bindings"),
-                    "the queues that AMQP clients have declared"),
-            Command.show(
-                    "queues show",
-                    List.of("NAME"),
-                    "/queues/{name}",
-                    List.of(),
-                    "a queue, and the connections of its consumers"),
-            Command.show(
-                            "queues purge",
-                            List.of("NAME"),
-                            "/queues/{name}/messages",
-                            List.of("reason"),
-                            "drops the waiting messages of a queue")
-                    .with("DELETE")
+            Command.get("queues list", "/queues")
+                    .options("limit")
+                    .columns("name", "consumers", "waiting", "unacknowledged", "deadLetters", "bindings")
+                    .help("the queues that AMQP clients have declared"),
+            Command.get("queues show NAME", "/queues/{name}").help("a queue, and the connections of its consumers"),
+            Command.delete("queues purge NAME", "/queues/{name}/messages")
+                    .options("reason")
+                    .help("drops the waiting messages of a queue")
                     .confirmed("Drop the waiting messages of the queue NAME?"),
-            Command.show(
-                            "queues delete",
-                            List.of("NAME"),
-                            "/queues/{name}",
-                            List.of("reason"),
-                            "deletes a queue and cancels its consumers")
-                    .with("DELETE")
+            Command.delete("queues delete NAME", "/queues/{name}")
+                    .options("reason")
+                    .help("deletes a queue and cancels its consumers")
                     .confirmed("Delete the queue NAME, with its bindings and messages?"),
-            Command.list(
-                    "queues deadletters",
-                    List.of(Command.QUEUE),
-                    "/clients/{id}/deadletters",
-                    List.of("limit"),
-                    List.of("givenUpAt", "message.topic", "reason", "id"),
-                    "messages that consumers rejected"),
-            Command.show(
-                            "queues redeliver",
-                            List.of(Command.QUEUE, "MESSAGE"),
-                            "/clients/{id}/deadletters/{message}/redeliver",
-                            List.of("reason"),
-                            "puts a dead letter into its queue again")
-                    .with("POST"),
-            Command.show(
-                            "queues redeliver-all",
-                            List.of(Command.QUEUE),
-                            "/clients/{id}/deadletters/redeliver",
-                            List.of("reason"),
-                            "puts the latest 1,000 dead letters into their queue again")
-                    .with("POST")
+            Command.get("queues deadletters " + Command.QUEUE, "/clients/{id}/deadletters")
+                    .options("limit")
+                    .columns("givenUpAt", "message.topic", "reason", "id")
+                    .help("messages that consumers rejected"),
+            Command.post(
+                            "queues redeliver " + Command.QUEUE + " MESSAGE",
+                            "/clients/{id}/deadletters/{message}/redeliver")
+                    .options("reason")
+                    .help("puts a dead letter into its queue again"),
+            Command.post("queues redeliver-all " + Command.QUEUE, "/clients/{id}/deadletters/redeliver")
+                    .options("reason")
+                    .help("puts the latest 1,000 dead letters into their queue again")
                     .confirmed("Deliver all dead letters of QUEUE again?"));
 
     private QueueCommands() {}

@@ -8,39 +8,25 @@ import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 /** The commands for the quotas of users. */
 final class QuotaCommands {
     static final List<Command> ALL = List.of(
-            Command.list(
-                    "quotas list",
-                    List.of(),
-                    "/quotas",
-                    List.of("user", "limit"),
-                    List.of("user", "kind", "used", "limit", "isOwn"),
-                    "the limits and the use of users; * stands for every user without a limit of its own"),
-            Command.show(
-                            "quotas set",
-                            List.of("USER", "KIND", "LIMIT"),
-                            "/quotas/{user}/{kind}",
-                            List.of("reason"),
-                            "limits a user, or each with '*', to a number or 'unlimited'; KIND: "
-                                    + String.join(
-                                            ", ",
-                                            Stream.of(QuotaKind.values())
-                                                    .map(QuotaKind::tag)
-                                                    .toList()))
-                    .with("PUT"),
-            Command.show(
-                            "quotas delete",
-                            List.of("USER", "KIND"),
-                            "/quotas/{user}/{kind}",
-                            List.of("reason"),
-                            "removes a limit; that of every user applies again")
-                    .with("DELETE"),
-            Command.list(
-                    "quotas refusals",
-                    List.of(),
-                    "/quotas/refusals",
-                    List.of("user", "limit"),
-                    List.of("at", "user", "kind", "limit", "count", "client"),
-                    "users that a quota has refused, the latest first; $tenant: the limit of a whole tenant"));
+            Command.get("quotas list", "/quotas")
+                    .options("user", "limit")
+                    .columns("user", "kind", "used", "limit", "isOwn")
+                    .help("the limits and the use of users; * stands for every user without a limit of its own"),
+            Command.put("quotas set USER KIND LIMIT", "/quotas/{user}/{kind}")
+                    .options("reason")
+                    .help("limits a user, or each with '*', to a number or 'unlimited'; KIND: "
+                            + String.join(
+                                    ", ",
+                                    Stream.of(QuotaKind.values())
+                                            .map(QuotaKind::tag)
+                                            .toList())),
+            Command.delete("quotas delete USER KIND", "/quotas/{user}/{kind}")
+                    .options("reason")
+                    .help("removes a limit; that of every user applies again"),
+            Command.get("quotas refusals", "/quotas/refusals")
+                    .options("user", "limit")
+                    .columns("at", "user", "kind", "limit", "count", "client")
+                    .help("users that a quota has refused, the latest first; $tenant: the limit of a whole tenant"));
 
     private QuotaCommands() {}
 }

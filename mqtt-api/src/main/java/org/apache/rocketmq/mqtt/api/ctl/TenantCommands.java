@@ -8,54 +8,33 @@ final class TenantCommands {
     private static final String TENANT = "/tenants/{name}";
 
     static final List<Command> ALL = List.of(
-            Command.list(
-                    "tenants list",
-                    List.of(),
-                    "/tenants",
-                    List.of("limit"),
-                    List.of("name", "state", "createdAt", "serverNames"),
-                    "the teams that have their own clients, topics and users"),
-            Command.show("tenants show", List.of("NAME"), TENANT, List.of(), "a tenant, with its use and limits"),
-            Command.show(
-                            "tenants add",
-                            List.of("NAME"),
-                            TENANT,
-                            List.of("serverNames", "reason"),
-                            "adds a tenant, or sets the TLS server names that lead to it, separated by commas")
-                    .with("PUT"),
-            Command.show(
-                            "tenants limit",
-                            List.of("NAME", "KIND", "LIMIT"),
-                            TENANT + "/quotas/{kind}",
-                            List.of("reason"),
-                            "limits a tenant as a whole, to a number or 'unlimited'; KIND: as for quotas set")
-                    .with("PUT"),
-            Command.show(
-                            "tenants assign",
-                            List.of("NAME", "USER"),
-                            TENANT + "/users/{user}",
-                            List.of("reason"),
-                            "lets an existing user log in to a tenant, with the same name and password")
-                    .with("PUT"),
-            Command.show(
-                            "tenants unassign",
-                            List.of("NAME", "USER"),
-                            TENANT + "/users/{user}",
-                            List.of("reason"),
-                            "ends that")
-                    .with("DELETE"),
-            Command.show(
-                            "tenants suspend",
-                            List.of("NAME"),
-                            TENANT + "/suspension",
-                            List.of("reason"),
-                            "disconnects and refuses the clients of a tenant; its data stays")
-                    .with("PUT")
+            Command.get("tenants list", "/tenants")
+                    .options("limit")
+                    .columns("name", "state", "createdAt", "serverNames")
+                    .help("the teams that have their own clients, topics and users"),
+            Command.get("tenants show NAME", TENANT).help("a tenant, with its use and limits"),
+            Command.put("tenants add NAME", TENANT)
+                    .options("serverNames", "reason")
+                    .help("adds a tenant, or sets the TLS server names that lead to it, separated by commas"),
+            Command.put("tenants limit NAME KIND LIMIT", TENANT + "/quotas/{kind}")
+                    .options("reason")
+                    .help("limits a tenant as a whole, to a number or 'unlimited'; KIND: as for quotas set"),
+            Command.put("tenants assign NAME USER", TENANT + "/users/{user}")
+                    .options("reason")
+                    .help("lets an existing user log in to a tenant, with the same name and password"),
+            Command.delete("tenants unassign NAME USER", TENANT + "/users/{user}")
+                    .options("reason")
+                    .help("ends that"),
+            Command.put("tenants suspend NAME", TENANT + "/suspension")
+                    .options("reason")
+                    .help("disconnects and refuses the clients of a tenant; its data stays")
                     .confirmed("Disconnect all clients of the tenant NAME?"),
-            Command.show("tenants resume", List.of("NAME"), TENANT + "/suspension", List.of("reason"), "ends that")
-                    .with("DELETE"),
-            Command.show("tenants delete", List.of("NAME"), TENANT, List.of("reason"), "deletes a tenant with its data")
-                    .with("DELETE")
+            Command.delete("tenants resume NAME", TENANT + "/suspension")
+                    .options("reason")
+                    .help("ends that"),
+            Command.delete("tenants delete NAME", TENANT)
+                    .options("reason")
+                    .help("deletes a tenant with its data")
                     .confirmed("Delete the tenant NAME, with its sessions, retained messages, queues and users?"));
 
     private TenantCommands() {}
