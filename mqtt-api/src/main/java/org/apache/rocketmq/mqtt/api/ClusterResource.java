@@ -117,8 +117,7 @@ final class ClusterResource {
     private String name(Request request) {
         String name = request.path("name");
         if (calls.nodes().find(name).isEmpty()) {
-            throw new ApiException(
-                    ApiException.Code.NOT_FOUND, "gateway: " + name + " (expected: a live one of /gateways)");
+            throw ApiException.notFound("gateway: " + name + " (expected: a live one of /gateways)");
         }
         return name;
     }

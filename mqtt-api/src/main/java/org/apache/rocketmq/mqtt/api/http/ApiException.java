@@ -69,6 +69,22 @@ public final class ApiException extends RuntimeException {
         return invalid(name, JsonMistake.shortened(value), expected);
     }
 
+    public static ApiException notFound(String detail) {
+        return new ApiException(Code.NOT_FOUND, detail);
+    }
+
+    public static ApiException conflict(String detail) {
+        return new ApiException(Code.CONFLICT, detail);
+    }
+
+    public static ApiException forbidden(String detail) {
+        return new ApiException(Code.FORBIDDEN, detail);
+    }
+
+    public static ApiException invalid(String detail) {
+        return new ApiException(Code.INVALID_REQUEST, detail);
+    }
+
     public Code code() {
         return code;
     }

@@ -196,10 +196,8 @@ public final class Dispatcher {
     private CompletionStage<Response> handle(Call call, Match match) {
         Route route = match.route();
         if (call.caller != null && !route.allows(call.caller)) {
-            throw new ApiException(
-                    Code.FORBIDDEN,
-                    "role: " + call.caller.role().text() + " (expected: "
-                            + route.role().text() + ")");
+            throw ApiException.forbidden("role: " + call.caller.role().text() + " (expected: "
+                    + route.role().text() + ")");
         }
         Map<String, List<String>> query = Request.parse("query", call.uri, UriText::parameters, "text");
         Request local = new Request(call.caller, call.address, match.values(), query, call::header, call.body);

@@ -80,7 +80,7 @@ public final class Json {
         }
         String mistake = new JsonMistake(GSON).find(object, type);
         if (mistake != null) {
-            throw new ApiException(ApiException.Code.INVALID_REQUEST, mistake);
+            throw ApiException.invalid(mistake);
         }
         return GSON.fromJson(object, type);
     }

@@ -72,7 +72,7 @@ public record Request(
     public String required(String name) {
         String value = query(name);
         if (value == null) {
-            throw new ApiException(ApiException.Code.INVALID_REQUEST, name + ": missing (expected: a query parameter)");
+            throw ApiException.invalid(name + ": missing (expected: a query parameter)");
         }
         return value;
     }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the route of a request. Immutable. */
@@ -74,8 +73,8 @@ final class Router {
             }
         }
         if (methods.isEmpty()) {
-            throw new ApiException(
-                    Code.NOT_FOUND, "path: " + rawPath + " (expected: a path that " + BASE + "/openapi.json lists)");
+            throw ApiException.notFound(
+                    "path: " + rawPath + " (expected: a path that " + BASE + "/openapi.json lists)");
         }
         throw ApiException.wrongMethod(method, List.copyOf(methods));
     }

@@ -80,8 +80,7 @@ public record Scope(Tenant tenant, Map<String, NameKind> names) {
             return local;
         }
         if (Tenant.faultOfLocal(local) != null) {
-            throw new ApiException(
-                    ApiException.Code.INVALID_REQUEST,
+            throw ApiException.invalid(
                     key + ": a qualified name (expected: one as the clients of " + tenant + " know it)");
         }
         NameKind kind = names.get(key);

@@ -30,22 +30,19 @@ record Scopes(Tenants tenants) {
         Tenant tenant = wanted(caller, request.query());
         String chosen = request.query(PARAMETER);
         if (chosen != null && Tenant.fault(chosen) != null) {
-            throw new ApiException(Code.INVALID_REQUEST, "tenant: " + Tenant.fault(chosen));
+            throw ApiException.invalid("tenant: " + Tenant.fault(chosen));
         } else if (tenant.isDefault()) {
             return Scope.CLUSTER;
         } else if (chosen != null && !chosen.equals(tenant.name())) {
-            throw new ApiException(Code.FORBIDDEN, "tenant: not yours (expected: " + tenant + ")");
+            throw ApiException.forbidden("tenant: not yours (expected: " + tenant + ")");
         }
         if (caller != null && !caller.mayEnter(tenant)) {
-            throw new ApiException(
-                    Code.FORBIDDEN, "tenant: " + tenant + " (expected: a publisher's token of that tenant)");
+            throw ApiException.forbidden("tenant: " + tenant + " (expected: a publisher's token of that tenant)");
         }
         Map<String, NameKind> names = route.tenantNames();
         if (names == null) {
-            throw new ApiException(
-                    Code.FORBIDDEN,
-                    route.method() + " " + route.path()
-                            + " concerns the whole cluster (expected: a request outside the tenant " + tenant + ")");
+            throw ApiException.forbidden(route.method() + " " + route.path()
+                    + " concerns the whole cluster (expected: a request outside the tenant " + tenant + ")");
         }
         if (caller != null && route.audience() == Route.Audience.ROLE) { // strangers must not learn which tenants exist
             checkState(tenant, caller, route);
@@ -59,16 +56,16 @@ record Scopes(Tenants tenants) {
         if (entry == null) {
             String missing = "the tenant " + tenant + " does not exist";
             throw isOwn
-                    ? new ApiException(Code.FORBIDDEN, missing)
-                    : new ApiException(Code.NOT_FOUND, missing + ". Create it with: mqttctl tenants add " + tenant);
+                    ? ApiException.forbidden(missing)
+                    : ApiException.notFound(missing + ". Create it with: mqttctl tenants add " + tenant);
         }
         boolean changes = !route.method().equals("GET") && route.role() != Role.VIEWER;
         if (entry.state() == TenantEntry.State.DELETING && (isOwn || changes)) {
             throw new ApiException(
                     isOwn ? Code.FORBIDDEN : Code.CONFLICT, "the tenant " + tenant + " is being deleted");
         } else if (entry.state() == TenantEntry.State.SUSPENDED && isOwn && changes) {
-            throw new ApiException(
-                    Code.FORBIDDEN, "the tenant " + tenant + " is suspended (expected: a request that only reads)");
+            throw ApiException.forbidden(
+                    "the tenant " + tenant + " is suspended (expected: a request that only reads)");
         }
     }
 }

@@ -95,7 +95,7 @@ public final class MessageProperties {
     private static void check(String name, @Nullable String text) {
         String fault = text == null ? "missing (expected: a text)" : MqttText.fault(text);
         if (fault != null) {
-            throw new ApiException(ApiException.Code.INVALID_REQUEST, name + ": " + fault);
+            throw ApiException.invalid(name + ": " + fault);
         }
     }
 }

@@ -86,8 +86,7 @@ public record MessageView(
      */
     public Message retained(TopicName name) {
         if (payload == null || payload.isEmpty()) {
-            throw new ApiException(
-                    ApiException.Code.INVALID_REQUEST, "payload: missing (expected: that of the deleted message)");
+            throw ApiException.invalid("payload: missing (expected: that of the deleted message)");
         }
         if (Boolean.TRUE.equals(isShortened)) {
             throw ApiException.invalid("isShortened", true, "the whole payload, from /retained/message");

@@ -40,7 +40,7 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
     public void check(Message message, Request request) {
         String fault = SpecialTopics.faultOf(Tenant.local(message.topic()), clock);
         if (fault != null) {
-            throw new ApiException(ApiException.Code.INVALID_REQUEST, "topic: " + fault);
+            throw ApiException.invalid("topic: " + fault);
         }
         String topic = Tenant.local(DelayedTopic.targetOf(message.topic()).value());
         String expected = exceededLimits(topic);
@@ -48,9 +48,7 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
             throw ApiException.invalidText("topic", topic, expected);
         }
         if (SystemTopics.showsClients(topic) || SystemTopics.hasFigures(topic)) {
-            throw new ApiException(
-                    ApiException.Code.FORBIDDEN,
-                    "topic: " + topic + " (expected: one to which not only gateways publish)");
+            throw ApiException.forbidden("topic: " + topic + " (expected: one to which not only gateways publish)");
         }
         checkRules(message, request);
     }
@@ -60,25 +58,20 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
         Caller caller = request.caller();
         TopicName topic = DelayedTopic.targetOf(message.topic());
         if (!caller.mayEnter(Tenant.of(topic))) {
-            throw new ApiException(
-                    ApiException.Code.FORBIDDEN, "topic: of another tenant (expected: a token of that tenant)");
+            throw ApiException.forbidden("topic: of another tenant (expected: a token of that tenant)");
         }
         if (caller.role() != Role.ADMIN
                 && !authorizer.mayPublish(personOf(request), topic, message.qos(), message.retain())) {
-            throw new ApiException(
-                    ApiException.Code.FORBIDDEN,
-                    "topic: " + topic + " (expected: one to which an access rule lets user=" + caller.user()
-                            + " publish)");
+            throw ApiException.forbidden("topic: " + topic + " (expected: one to which an access rule lets user="
+                    + caller.user() + " publish)");
         }
     }
 
     public void checkQueue(String queue, Authorizer.QueueAction action, Request request) {
         Caller caller = request.caller();
         if (caller.role() != Role.ADMIN && !authorizer.mayUseQueue(personOf(request), queue, action)) {
-            throw new ApiException(
-                    ApiException.Code.FORBIDDEN,
-                    "queue: " + queue + " (expected: one that the access rules let user=" + caller.user() + " "
-                            + action.name().toLowerCase(Locale.ROOT) + ")");
+            throw ApiException.forbidden("queue: " + queue + " (expected: one that the access rules let user="
+                    + caller.user() + " " + action.name().toLowerCase(Locale.ROOT) + ")");
         }
     }
 
@@ -98,8 +91,7 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
         TopicFilter unused = validFilter("responseTopic", filter.value());
         if (request.caller().role() != Role.ADMIN
                 && !authorizer.maySubscribe(personOf(request), filter, Qos.AT_MOST_ONCE)) {
-            throw new ApiException(
-                    ApiException.Code.FORBIDDEN,
+            throw ApiException.forbidden(
                     "responseTopic: " + filter + " (expected: one to which an access rule lets user="
                             + request.caller().user() + " subscribe)");
         }
@@ -110,7 +102,7 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
         TopicFilter filter = Request.parse(name, text, TopicFilter::new, "a topic filter");
         String fault = SpecialTopics.faultOfSubscription(Tenant.local(filter), null);
         if (fault != null) {
-            throw new ApiException(ApiException.Code.INVALID_REQUEST, name + ": " + fault);
+            throw ApiException.invalid(name + ": " + fault);
         }
         String expected = exceededLimits(
                 Objects.requireNonNull(ReplayFilter.topicsOf(filter)).value());

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.Operator;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
-import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
@@ -77,16 +76,13 @@ public record ClaimMapping(String nameClaim, String roleClaim, Map<String, Grant
         if (!(find(claims, nameClaim) instanceof String name)
                 || !Operator.isName(name)
                 || Tenant.faultOfLocal(name) != null) {
-            throw new ApiException(
-                    Code.FORBIDDEN,
+            throw ApiException.forbidden(
                     "claim " + nameClaim + ": missing or not valid (expected: " + Operator.VALID_NAME
                             + "; oidcNameClaim can name another of " + new TreeSet<>(claims.keySet()) + ")");
         }
         if (isUnverified(claims, nameClaim)) {
-            throw new ApiException(
-                    Code.FORBIDDEN,
-                    "email: " + name
-                            + " (expected: one that the provider has verified, with email_verified=true or xms_edov=true)");
+            throw ApiException.forbidden("email: " + name
+                    + " (expected: one that the provider has verified, with email_verified=true or xms_edov=true)");
         }
         return name;
     }

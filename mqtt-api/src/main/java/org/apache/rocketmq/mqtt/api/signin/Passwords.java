@@ -45,8 +45,7 @@ public final class Passwords {
 
     /** Ends all sign-ins of the person, and makes a new one. */
     public CompletionStage<SignedIn> change(String name, String password, String newPassword, String address) {
-        Supplier<ApiException> wrong =
-                () -> new ApiException(Code.FORBIDDEN, "password: wrong (expected: your present one)");
+        Supplier<ApiException> wrong = () -> ApiException.forbidden("password: wrong (expected: your present one)");
         checkLength("newPassword", newPassword);
         return verify(name, password, address, wrong)
                 .thenCompose(old -> hash(newPassword)

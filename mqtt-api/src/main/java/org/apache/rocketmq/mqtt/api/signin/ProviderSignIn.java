@@ -90,7 +90,7 @@ public final class ProviderSignIn {
         Grant grant = mapping.grantIn(claims).orElse(null);
         if (grant == null) {
             return signOut(identity, null).thenApply(done -> {
-                throw new ApiException(Code.FORBIDDEN, local + " has no role: " + mapping.whyNoRole(claims));
+                throw ApiException.forbidden(local + " has no role: " + mapping.whyNoRole(claims));
             });
         }
         String name = grant.tenant().qualify(local);
@@ -105,10 +105,8 @@ public final class ProviderSignIn {
         return operators.signIn(name, claims.get("sid") instanceof String session ? session : null, present -> {
             // Some providers let people choose their names, so a name belongs to its first subject.
             if (present != null && !present.credential().equals(identity)) {
-                throw new ApiException(
-                        Code.CONFLICT,
-                        "name: " + Tenant.local(name)
-                                + " belongs to another account (expected: an admin removes that operator)");
+                throw ApiException.conflict("name: " + Tenant.local(name)
+                        + " belongs to another account (expected: an admin removes that operator)");
             }
             return present == null ? new Operator(role, Caller.Via.PROVIDER, identity) : present.withRole(role);
         });

@@ -116,8 +116,7 @@ public final class AccessResource {
     static void requireRoom(String kind, String added, Stream<String> names, Scope scope) {
         if (!scope.isCluster()
                 && names.filter(name -> scope.has(name) && !name.equals(added)).count() >= MAX_OF_TENANT) {
-            throw new ApiException(
-                    ApiException.Code.CONFLICT, kind + ": " + MAX_OF_TENANT + " (expected: fewer in a tenant)");
+            throw ApiException.conflict(kind + ": " + MAX_OF_TENANT + " (expected: fewer in a tenant)");
         }
     }
 
@@ -162,7 +161,7 @@ public final class AccessResource {
 
     private static void require(boolean isFound, String name, String expected) {
         if (!isFound) {
-            throw new ApiException(ApiException.Code.NOT_FOUND, "token: " + name + " (expected: " + expected + ")");
+            throw ApiException.notFound("token: " + name + " (expected: " + expected + ")");
         }
     }
 }

@@ -95,8 +95,7 @@ public final class BanResource {
     private static Ban wanted(Request request) {
         String kind = request.path("kind");
         if (kind.equals(Kind.ADDRESS.text()) && !request.scope().isCluster()) {
-            throw new ApiException(
-                    ApiException.Code.FORBIDDEN, "kind: address concerns the whole cluster (expected: client or user)");
+            throw ApiException.forbidden("kind: address concerns the whole cluster (expected: client or user)");
         }
         for (Kind each : Kind.values()) {
             if (each.text().equals(kind)) {

@@ -154,8 +154,7 @@ public final class OperatorResource {
                 return new Operator(role, Caller.Via.PASSWORD, hash);
             }
             if (present.via() == Caller.Via.PROVIDER) {
-                throw new ApiException(
-                        Code.CONFLICT, name + " signs in through the provider (expected: a change there)");
+                throw ApiException.conflict(name + " signs in through the provider (expected: a change there)");
             }
             Operator next = role == null ? present : present.withRole(role);
             return hash == null ? next : next.withPassword(hash);
@@ -182,7 +181,7 @@ public final class OperatorResource {
 
     private static Operator existing(String name, @Nullable Operator account) {
         if (account == null) {
-            throw new ApiException(Code.NOT_FOUND, "operator: " + name + " (expected: the name of one in /operators)");
+            throw ApiException.notFound("operator: " + name + " (expected: the name of one in /operators)");
         }
         return account;
     }

@@ -54,8 +54,7 @@ public final class SetupResource {
     static String gateway(Request request, GatewayCalls calls) {
         String name = request.query("gateway");
         if (name != null && calls.nodes().find(name).isEmpty()) {
-            throw new ApiException(
-                    ApiException.Code.NOT_FOUND, "gateway: " + name + " (expected: a live one of /gateways)");
+            throw ApiException.notFound("gateway: " + name + " (expected: a live one of /gateways)");
         }
         return name == null ? calls.nodes().self() : name;
     }

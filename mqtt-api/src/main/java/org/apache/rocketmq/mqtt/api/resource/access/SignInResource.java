@@ -13,7 +13,6 @@ import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Operators.SignedIn;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
-import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
 import org.apache.rocketmq.mqtt.api.http.Credentials;
 import org.apache.rocketmq.mqtt.api.http.Problem;
 import org.apache.rocketmq.mqtt.api.http.Request;
@@ -78,8 +77,8 @@ public final class SignInResource {
 
     private ProviderSignIn provider() {
         return people.provider()
-                .orElseThrow(() ->
-                        new ApiException(Code.CONFLICT, "this gateway has no provider (expected: the key oidcIssuer)"));
+                .orElseThrow(
+                        () -> ApiException.conflict("this gateway has no provider (expected: the key oidcIssuer)"));
     }
 
     private CompletionStage<Response> signIn(Request request) {
@@ -120,8 +119,8 @@ public final class SignInResource {
 
     private CompletionStage<Response> changePassword(Request request) {
         if (request.caller().via() != Caller.Via.PASSWORD) {
-            throw new ApiException(
-                    Code.CONFLICT, request.caller().name() + " has no password here (expected: a sign-in by password)");
+            throw ApiException.conflict(
+                    request.caller().name() + " has no password here (expected: a sign-in by password)");
         }
         PasswordChange wanted = request.body(PasswordChange.class);
         boolean isSecure = request.flag("secure", false);

@@ -117,10 +117,8 @@ public record StoredRuleResource(
                 .thenCompose(isDone -> read(request).thenApply(row -> {
                     // The caller must not get the revision of a text that it has not seen.
                     if (!isDone || !row.value().equals(text)) {
-                        throw new ApiException(
-                                ApiException.Code.CONFLICT,
-                                "revision: the rules were changed meanwhile (expected: " + row.revision()
-                                        + "; read them again)");
+                        throw ApiException.conflict("revision: the rules were changed meanwhile (expected: "
+                                + row.revision() + "; read them again)");
                     }
                     return row;
                 }));
@@ -131,8 +129,7 @@ public record StoredRuleResource(
     private String checked(@Nullable String text, int most) {
         AccessSource.Rules used = source.rules();
         if (used.kind().equals("plugin")) {
-            throw new ApiException(
-                    ApiException.Code.CONFLICT, used.name() + " decides instead of rules (expected: no aclClass)");
+            throw ApiException.conflict(used.name() + " decides instead of rules (expected: no aclClass)");
         }
         if (text == null || !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
             throw ApiException.invalid(
@@ -144,7 +141,7 @@ public record StoredRuleResource(
                     ApiException.Code.TOO_LARGE, "text: " + bytes + " bytes (expected: at most " + most + ")");
         }
         if (!hasFormat5() && RuleText.mayHaveExpressions(text)) {
-            throw new ApiException(ApiException.Code.CONFLICT, "user~= and client~=: " + Feature.NOT_YET);
+            throw ApiException.conflict("user~= and client~=: " + Feature.NOT_YET);
         }
         try {
             source.checkRules(text);

@@ -14,7 +14,6 @@ import org.apache.rocketmq.mqtt.api.cluster.AccessBarrier;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
-import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
@@ -117,12 +116,11 @@ public record TenantResource(
     private static Tenant tenantOf(Request request) {
         String name = request.path("name");
         if (Tenant.fault(name) != null) {
-            throw new ApiException(Code.INVALID_REQUEST, "name: " + Tenant.fault(name));
+            throw ApiException.invalid("name: " + Tenant.fault(name));
         }
         Tenant tenant = new Tenant(name);
         if (!request.scope().has(tenant.qualify(""))) {
-            throw new ApiException(
-                    Code.FORBIDDEN,
+            throw ApiException.forbidden(
                     "tenant: not yours (expected: " + request.scope().tenant() + ")");
         }
         return tenant;
@@ -130,7 +128,7 @@ public record TenantResource(
 
     private static TenantEntry existing(Tenant tenant, @Nullable TenantEntry entry) {
         if (entry == null) {
-            throw new ApiException(Code.NOT_FOUND, "tenant: " + tenant + " (expected: one of /tenants)");
+            throw ApiException.notFound("tenant: " + tenant + " (expected: one of /tenants)");
         }
         return entry;
     }
@@ -171,8 +169,7 @@ public record TenantResource(
             if (isAdded) {
                 TenantEntry unused = kept(existing(tenant, tenants.find(tenant)));
             } else if (present != null && !present.equals(tenant)) {
-                throw new ApiException(
-                        Code.NOT_FOUND, "user: " + user + " (expected: one that is assigned to " + tenant + ")");
+                throw ApiException.notFound("user: " + user + " (expected: one that is assigned to " + tenant + ")");
             }
             return barrier.after(tenants.assignments().assign(user, next))
                     .thenApply(unreached -> new Assignment(user, next.toString(), unreached));
@@ -184,11 +181,11 @@ public record TenantResource(
         List<@Nullable String> given = request.body().length == 0 ? null : request.body(Wanted.class).serverNames;
         List<String> names = given == null ? null : serverNames(given);
         if (!calls.nodes().allSupport(Feature.FLEETS)) {
-            throw new ApiException(Code.CONFLICT, "tenants are " + Feature.NOT_YET);
+            throw ApiException.conflict("tenants are " + Feature.NOT_YET);
         }
         return change(tenant, present -> {
             if (present == null && tenants.all().size() >= MAX_TENANTS) {
-                throw new ApiException(Code.CONFLICT, "tenants: " + MAX_TENANTS + " (expected: fewer)");
+                throw ApiException.conflict("tenants: " + MAX_TENANTS + " (expected: fewer)");
             }
             TenantEntry before = present == null
                     ? new TenantEntry(tenant, State.ACTIVE, calls.host().millis(), List.of())
@@ -220,16 +217,14 @@ public record TenantResource(
     private void requireFree(String serverName, Tenant tenant) {
         Tenant owner = tenants.ofServerName(serverName);
         if (owner != null && !owner.equals(tenant)) {
-            throw new ApiException(
-                    Code.CONFLICT,
+            throw ApiException.conflict(
                     "serverNames: " + serverName + " belongs to the tenant " + owner + " (expected: a free one)");
         }
     }
 
     private static TenantEntry kept(TenantEntry entry) {
         if (entry.state() == State.DELETING) {
-            throw new ApiException(
-                    Code.CONFLICT,
+            throw ApiException.conflict(
                     "the tenant " + entry.tenant() + " is being deleted (expected: wait until /tenants lacks it)");
         }
         return entry;
@@ -274,8 +269,7 @@ public record TenantResource(
                     return new TenantEntry(tenant, entry.state(), entry.createdAtMillis(), names);
                 })
                 .thenRun(() -> {
-                    throw new ApiException(
-                            Code.CONFLICT,
+                    throw ApiException.conflict(
                             "serverNames: " + lost.get(0) + " was claimed at the same time (expected: a free one)");
                 });
     }

@@ -100,12 +100,10 @@ public final class UserResource {
     private Users users() {
         Users users = source.users();
         if (users == null) {
-            throw new ApiException(
-                    ApiException.Code.CONFLICT,
-                    "this gateway has no users with passwords, because auth="
-                            + String.join(",", source.authentication())
-                            + ". In conf/service.conf, set auth=file or add file to that list, and set usersFile=none"
-                            + " unless you have a file of users. Then restart the gateway");
+            throw ApiException.conflict("this gateway has no users with passwords, because auth="
+                    + String.join(",", source.authentication())
+                    + ". In conf/service.conf, set auth=file or add file to that list, and set usersFile=none"
+                    + " unless you have a file of users. Then restart the gateway");
         }
         return users;
     }
@@ -156,11 +154,9 @@ public final class UserResource {
     private void refuseIfHiding(String name, @Nullable Row stored) {
         Tenant tenant = tenants.ofPrefix(name);
         if (tenant != null && !exists(name, stored)) {
-            throw new ApiException(
-                    ApiException.Code.CONFLICT,
-                    "the name " + name + " is the login of a user of the tenant " + tenant
-                            + ". Add that user with: mqttctl --tenant " + tenant + " users add "
-                            + name.substring(tenant.name().length() + 1) + " -");
+            throw ApiException.conflict("the name " + name + " is the login of a user of the tenant " + tenant
+                    + ". Add that user with: mqttctl --tenant " + tenant + " users add "
+                    + name.substring(tenant.name().length() + 1) + " -");
         }
     }
 
@@ -232,7 +228,7 @@ public final class UserResource {
 
     private static void require(boolean isFound, String name, String expected) {
         if (!isFound) {
-            throw new ApiException(ApiException.Code.NOT_FOUND, "user: " + name + " (expected: " + expected + ")");
+            throw ApiException.notFound("user: " + name + " (expected: " + expected + ")");
         }
     }
 

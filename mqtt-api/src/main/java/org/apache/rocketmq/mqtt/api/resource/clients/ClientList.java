@@ -61,8 +61,7 @@ public record ClientList(ClientDirectory directory, ClientOperations operations,
         String address = request.query("address");
         boolean isByBacklog = isByBacklog(request.query("sort"));
         if (isByBacklog && (!ids.isEmpty() || user != null || address != null)) {
-            throw new ApiException(
-                    ApiException.Code.INVALID_REQUEST,
+            throw ApiException.invalid(
                     "sort: behind with id, user or address (expected: with prefix, state or gateway)");
         }
         if (!ids.isEmpty()) {
@@ -176,8 +175,7 @@ public record ClientList(ClientDirectory directory, ClientOperations operations,
         } else if (prefix != null && ids == null) {
             found = directory.list(new Selection(prefix, State.CONNECTED, null), wanted.after, MAX_IDS);
         } else {
-            throw new ApiException(
-                    ApiException.Code.INVALID_REQUEST, "ids and prefix: both or neither (expected: one of them)");
+            throw ApiException.invalid("ids and prefix: both or neither (expected: one of them)");
         }
         return found.thenCompose(page -> disconnect(page, wanted));
     }

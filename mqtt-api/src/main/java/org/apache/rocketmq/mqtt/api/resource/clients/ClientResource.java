@@ -92,8 +92,7 @@ public record ClientResource(
     public CompletionStage<Found> find(ClientId client) {
         return directory
                 .find(client)
-                .thenApply(found -> found.orElseThrow(() -> new ApiException(
-                        ApiException.Code.NOT_FOUND,
+                .thenApply(found -> found.orElseThrow(() -> ApiException.notFound(
                         "client: " + client + " (expected: one that is connected or has a stored session)")));
     }
 

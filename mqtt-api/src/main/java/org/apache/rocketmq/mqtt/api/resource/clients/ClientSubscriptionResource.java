@@ -118,8 +118,7 @@ public final class ClientSubscriptionResource {
     }
 
     private static ApiException notSubscribed(TopicFilter filter) {
-        return new ApiException(
-                ApiException.Code.NOT_FOUND, "filter: " + filter + " (expected: a subscription of the client)");
+        return ApiException.notFound("filter: " + filter + " (expected: a subscription of the client)");
     }
 
     /** @param known null if the client has no session */
@@ -130,7 +129,7 @@ public final class ClientSubscriptionResource {
         return change.ask(gateway == null ? self : gateway, new Change(client.value(), filter.value(), qos, expiry))
                 .thenApply(done -> {
                     if (done.refusal != null) {
-                        throw new ApiException(ApiException.Code.CONFLICT, done.refusal);
+                        throw ApiException.conflict(done.refusal);
                     } else if (!done.existed) {
                         throw notSubscribed(filter);
                     }

@@ -46,8 +46,7 @@ public record DiagnosisResource(
 
     private ClientFindings withoutSession(ClientId client, EventPage events, Texts.Language language) {
         if (events.items().isEmpty() && events.denials().isEmpty()) {
-            throw new ApiException(
-                    ApiException.Code.NOT_FOUND,
+            throw ApiException.notFound(
                     "client: " + client + " (expected: one that has a session, or has tried to connect lately)");
         }
         return new ClientFindings(null, events, List.of(), List.of(), search, language);

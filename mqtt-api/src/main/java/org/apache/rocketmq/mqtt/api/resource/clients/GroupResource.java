@@ -103,8 +103,7 @@ public record GroupResource(Groups groups, ClientResource clients, PositionResou
         return groups.describe(List.of(id.value()))
                 .thenApply(found -> found.stream()
                         .findFirst()
-                        .orElseThrow(() -> new ApiException(
-                                ApiException.Code.NOT_FOUND, "group: " + id + " (expected: one of /groups)")));
+                        .orElseThrow(() -> ApiException.notFound("group: " + id + " (expected: one of /groups)")));
     }
 
     private CompletionStage<GroupDetails> show(Request request) {

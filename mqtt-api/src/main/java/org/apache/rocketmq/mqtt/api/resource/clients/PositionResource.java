@@ -62,10 +62,8 @@ public record PositionResource(ClientResource clients, PositionMoves moves, Host
         return clients.find(client).thenCompose(found -> {
             Entry entry = found.entry();
             if (!entry.isStored() || entry.expirySeconds() == 0) { // the move would end it
-                throw new ApiException(
-                        ApiException.Code.CONFLICT,
-                        "client: " + entry.client()
-                                + " (expected: one with a session that continues after its connection)");
+                throw ApiException.conflict("client: " + entry.client()
+                        + " (expected: one with a session that continues after its connection)");
             }
             return positions(found, millis)
                     .thenCompose(positions -> clients.changes()

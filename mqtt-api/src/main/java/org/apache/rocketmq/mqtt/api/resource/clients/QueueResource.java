@@ -56,8 +56,7 @@ public record QueueResource(Queues queues, Supplier<NamedQueues> named, PublishC
     }
 
     private static ApiException unknown(Request request) {
-        return new ApiException(
-                ApiException.Code.NOT_FOUND, "queue: " + request.path("name") + " (expected: one of /queues)");
+        return ApiException.notFound("queue: " + request.path("name") + " (expected: one of /queues)");
     }
 
     private CompletionStage<QueuePage> list(Request request) {

@@ -150,8 +150,7 @@ public final class SubscriptionResource {
 
     private static void requireFewer(String owner, int count, int most) {
         if (count >= most) {
-            throw new ApiException(
-                    ApiException.Code.CONFLICT,
+            throw ApiException.conflict(
                     "subscriptions of " + owner + ": " + most + " (expected: fewer; end one, or wait two minutes)");
         }
     }
@@ -233,8 +232,7 @@ public final class SubscriptionResource {
     }
 
     private static ApiException unknown(String id) {
-        return new ApiException(
-                ApiException.Code.NOT_FOUND, "subscription: " + id + " (expected: one that has not ended)");
+        return ApiException.notFound("subscription: " + id + " (expected: one that has not ended)");
     }
 
     private @Nullable Open find(String id, @Nullable String tenant) {

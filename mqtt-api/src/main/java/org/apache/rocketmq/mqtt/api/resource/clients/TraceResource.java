@@ -189,7 +189,7 @@ public final class TraceResource {
     }
 
     private static ApiException unknown(String name) {
-        return new ApiException(ApiException.Code.NOT_FOUND, "trace: " + name + " (expected: one of /traces)");
+        return ApiException.notFound("trace: " + name + " (expected: one of /traces)");
     }
 
     private CompletionStage<StartedTrace> start(Request request) {

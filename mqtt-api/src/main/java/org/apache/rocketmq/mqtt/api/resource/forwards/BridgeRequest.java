@@ -219,7 +219,7 @@ record BridgeRequest(
                 PrivateKey unused = all.privateKey();
             }
         } catch (GatewayException e) {
-            throw new ApiException(ApiException.Code.INVALID_REQUEST, "bridge." + e.getMessage());
+            throw ApiException.invalid("bridge." + e.getMessage());
         }
         return all;
     }

@@ -83,8 +83,7 @@ record ForwardRequest(
     private LongFunction<Forward> bridge(
             String name, URI server, @Nullable Forward before, PublishChecks checks, Host host) {
         if (Stream.of(mode, batchSize, maxRequests, secret, token).anyMatch(Objects::nonNull)) {
-            throw new ApiException(
-                    ApiException.Code.INVALID_REQUEST,
+            throw ApiException.invalid(
                     "mode, batchSize, maxRequests, secret and token are only for HTTP (expected: none of them in a bridge)");
         }
         List<TopicFilter> outbound = filters == null || filters.isEmpty() ? List.of() : topics(checks);

@@ -177,8 +177,7 @@ public final class ForwardResource {
     /** A forward can reach each host that the gateways reach. */
     private static void requireAdminOfCluster(Request request) {
         if (!isAdminOfCluster(request)) {
-            throw new ApiException(
-                    ApiException.Code.FORBIDDEN,
+            throw ApiException.forbidden(
                     "a tenant cannot choose where gateways connect to (expected: an admin of the whole cluster)");
         }
     }
@@ -251,10 +250,8 @@ public final class ForwardResource {
 
     private static ApiException unknown(String name, List<Forward> all) {
         String names = all.stream().map(Forward::name).sorted().collect(Collectors.joining(", "));
-        return new ApiException(
-                ApiException.Code.NOT_FOUND,
-                "forward: " + name + " (expected: "
-                        + (all.isEmpty() ? "a saved one, but there is none" : "one of " + names) + ")");
+        return ApiException.notFound("forward: " + name + " (expected: "
+                + (all.isEmpty() ? "a saved one, but there is none" : "one of " + names) + ")");
     }
 
     private CompletionStage<ForwardView> describe(Forward forward, Request request) {
@@ -274,25 +271,23 @@ public final class ForwardResource {
         }
         ForwardRequest wanted = request.body(ForwardRequest.class);
         if (!nodes.allSupport(Feature.TIMETABLES)) {
-            throw new ApiException(ApiException.Code.CONFLICT, "forwards are " + Feature.NOT_YET);
+            throw ApiException.conflict("forwards are " + Feature.NOT_YET);
         }
         if (!tenants.isActive(tenant)) {
-            throw new ApiException(ApiException.Code.CONFLICT, "tenant: " + tenant + " (expected: an active one)");
+            throw ApiException.conflict("tenant: " + tenant + " (expected: an active one)");
         }
         return stored.load(tenant)
                 .thenCompose(all -> {
                     Forward before =
                             named(tenant.qualify(name), all).map(Forward::local).orElse(null);
                     if (before == null && all.size() >= MAX_FORWARDS) {
-                        throw new ApiException(
-                                ApiException.Code.CONFLICT,
+                        throw ApiException.conflict(
                                 "forwards: " + all.size() + " (expected: fewer than " + MAX_FORWARDS + ")");
                     }
                     LongFunction<Forward> given = wanted.forward(name, before, checks, host);
                     LongFunction<Forward> versioned = version -> qualified(given.apply(version), tenant);
                     if (versioned.apply(0).needsFleets() && !nodes.allSupport(Feature.FLEETS)) {
-                        throw new ApiException(
-                                ApiException.Code.CONFLICT, "bridges, mode and maxRequests are " + Feature.NOT_YET);
+                        throw ApiException.conflict("bridges, mode and maxRequests are " + Feature.NOT_YET);
                     }
                     checkBridge(versioned.apply(0), all);
                     return stored.put(versioned);
@@ -303,12 +298,11 @@ public final class ForwardResource {
     private void checkBridge(Forward saved, List<Forward> all) {
         Bridge bridge = saved.bridge();
         if (bridge != null && bridge.needsFormat5() && !nodes.allSupport(Feature.FORMAT_5)) {
-            throw new ApiException(ApiException.Code.CONFLICT, "relay and queueQos0=false are " + Feature.NOT_YET);
+            throw ApiException.conflict("relay and queueQos0=false are " + Feature.NOT_YET);
         }
         for (Forward other : all) {
             if (!other.name().equals(saved.name()) && (returns(saved, other) || returns(other, saved))) {
-                throw new ApiException(
-                        ApiException.Code.CONFLICT,
+                throw ApiException.conflict(
                         "bridge.relay: with the bridge " + Tenant.local(other.name())
                                 + ", messages would return to the server that they came from, and be fetched again (expected: one bridge for both directions)");
             }
@@ -341,7 +335,7 @@ public final class ForwardResource {
                 ? null
                 : Tenant.faultOfLocal(bridge.inbound() + bridge.localPrefix() + bridge.remotePrefix());
         if (fault != null) {
-            throw new ApiException(ApiException.Code.INVALID_REQUEST, "bridge: " + fault);
+            throw ApiException.invalid("bridge: " + fault);
         }
         return Request.parse("filters", given.name(), name -> given.local().in(tenant), "shorter ones");
     }

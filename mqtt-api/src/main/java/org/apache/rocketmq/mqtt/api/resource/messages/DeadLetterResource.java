@@ -89,8 +89,7 @@ public record DeadLetterResource(ClientResource clients, StoredQueues stored, Re
             List<Entry> wanted =
                     entries.stream().filter(entry -> entry.id().equals(id)).toList();
             if (wanted.isEmpty()) {
-                throw new ApiException(
-                        ApiException.Code.NOT_FOUND,
+                throw ApiException.notFound(
                         "message: " + id + " (expected: one of the dead letters that are listed for " + client + ")");
             }
             return redeliver(client, wanted);

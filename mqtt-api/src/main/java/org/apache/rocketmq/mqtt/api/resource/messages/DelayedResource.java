@@ -64,8 +64,7 @@ public record DelayedResource(Timetable delayed, PublishChecks checks) {
     }
 
     private static ApiException notWaiting(String id) {
-        return new ApiException(
-                ApiException.Code.NOT_FOUND,
+        return ApiException.notFound(
                 "message: " + id + " (expected: one that waits; it may be published or cancelled)");
     }
 

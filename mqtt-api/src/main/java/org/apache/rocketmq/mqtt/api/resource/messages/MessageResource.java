@@ -102,11 +102,9 @@ public record MessageResource(
     }
 
     private static ApiException notStored(String id, Optional<Instant> dueAt) {
-        return new ApiException(
-                ApiException.Code.NOT_FOUND,
-                "message: " + id
-                        + dueAt.map(time -> " is delayed until " + time + " (expected: a published one; see /delayed)")
-                                .orElse(" (expected: one that is stored and not deleted)"));
+        return ApiException.notFound("message: " + id
+                + dueAt.map(time -> " is delayed until " + time + " (expected: a published one; see /delayed)")
+                        .orElse(" (expected: one that is stored and not deleted)"));
     }
 
     private CompletionStage<SubscriberPage> subscribers(Request request) {

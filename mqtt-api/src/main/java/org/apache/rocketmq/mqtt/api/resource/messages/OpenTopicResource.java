@@ -38,8 +38,7 @@ public final class OpenTopicResource {
     private CompletionStage<Name> openHere(Name topic) {
         return system.openTopic(topic.name)
                 .orElseThrow(
-                        () -> new ApiException(
-                                ApiException.Code.INVALID_REQUEST,
+                        () -> ApiException.invalid(
                                 "topic: " + topic.name
                                         + " (expected: a topic of RocketMQ, which is a first level such as meters; none of RocketMQ itself, of the gateway or in closedTopics)"))
                 .thenApply(done -> topic);

@@ -91,8 +91,8 @@ public record RetainedResource(RetainedStore store, MessageArchive archive, Publ
 
     private CompletionStage<Message> find(TopicName topic) {
         return read(topic)
-                .thenApply(found -> found.orElseThrow(() -> new ApiException(
-                        ApiException.Code.NOT_FOUND, "topic: " + topic + " (expected: one with a retained message)")));
+                .thenApply(found -> found.orElseThrow(
+                        () -> ApiException.notFound("topic: " + topic + " (expected: one with a retained message)")));
     }
 
     private CompletionStage<MessageView> deleted(Request request) {
@@ -101,8 +101,7 @@ public record RetainedResource(RetainedStore store, MessageArchive archive, Publ
 
     private CompletionStage<Message> last(TopicName topic) {
         return archive.lastRetained(topic)
-                .thenApply(found -> found.orElseThrow(() -> new ApiException(
-                        ApiException.Code.NOT_FOUND,
+                .thenApply(found -> found.orElseThrow(() -> ApiException.notFound(
                         "topic: " + topic + " (expected: one with a retained message among the latest "
                                 + MessageArchive.RETAINED_SEARCHED + " messages of its queue in RocketMQ)")));
     }
@@ -164,8 +163,7 @@ public record RetainedResource(RetainedStore store, MessageArchive archive, Publ
                         .thenCompose(done -> read(topic))
                         .thenApply(left -> {
                             if (left.isPresent()) {
-                                throw new ApiException(
-                                        ApiException.Code.CONFLICT,
+                                throw ApiException.conflict(
                                         "topic: " + topic + " has just got a later message (expected: try again)");
                             }
                             return MessageView.of(deleted, true);

@@ -44,8 +44,7 @@ public final class BrokerResource {
         boolean isKnown = Request.parse("broker", name, forgetHere::test, "a broker that was removed");
         return forget.askOthers(new Name(name)).thenApply(answers -> {
             if (!isKnown && answers.answers().stream().noneMatch(Done::existed)) {
-                throw new ApiException(
-                        ApiException.Code.NOT_FOUND, "broker: " + name + " (expected: one that a gateway has used)");
+                throw ApiException.notFound("broker: " + name + " (expected: one that a gateway has used)");
             }
             return new ForgottenBroker(name, answers.unreached());
         });

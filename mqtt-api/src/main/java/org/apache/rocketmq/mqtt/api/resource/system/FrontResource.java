@@ -8,7 +8,6 @@ import org.apache.rocketmq.mqtt.api.cluster.FrontWatch;
 import org.apache.rocketmq.mqtt.api.cluster.Fronts.Front;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
-import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 
@@ -31,9 +30,8 @@ public record FrontResource(FrontWatch watch) {
         String name = request.path("name");
         return watch.forget(name).thenApply(result -> switch (result) {
             case DONE -> new ForgottenFront(name);
-            case NOT_KNOWN ->
-                throw new ApiException(Code.NOT_FOUND, "front: " + name + " (expected: a lost one of /fronts)");
-            case LINKED -> throw new ApiException(Code.CONFLICT, "front: " + name + " runs (expected: a lost one)");
+            case NOT_KNOWN -> throw ApiException.notFound("front: " + name + " (expected: a lost one of /fronts)");
+            case LINKED -> throw ApiException.conflict("front: " + name + " runs (expected: a lost one)");
         });
     }
 }
