@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.jspecify.annotations.Nullable;
 
@@ -78,28 +79,25 @@ public final class Operation<Q extends Record, A extends Record> {
 
     /** Asks several gateways at once, each its own question. Never fails. */
     public CompletionStage<Answers<A>> askEach(Collection<String> gateways, Function<String, Q> question) {
-        List<CompletableFuture<Result<A>>> results = new ArrayList<>();
+        List<CompletionStage<Result<A>>> results = new ArrayList<>();
         for (String gateway : gateways) {
             results.add(CompletableFuture.completedFuture(gateway)
                     .thenCompose(name -> ask(name, question.apply(name)))
                     .handle((answered, fault) -> fault == null
                             ? new Result<>(answered, null)
-                            : new Result<A>(null, new Unreached(gateway, GatewayCalls.reasonOf(fault))))
-                    .toCompletableFuture());
+                            : new Result<A>(null, new Unreached(gateway, GatewayCalls.reasonOf(fault)))));
         }
-        return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-                .thenApply(done -> {
-                    List<A> answers = new ArrayList<>();
-                    List<Unreached> unreached = new ArrayList<>();
-                    for (CompletableFuture<Result<A>> each : results) {
-                        Result<A> result = each.join();
-                        if (result.answer != null) {
-                            answers.add(result.answer);
-                        } else if (result.unreached != null) {
-                            unreached.add(result.unreached);
-                        }
-                    }
-                    return new Answers<>(answers, unreached, unreached.isEmpty());
-                });
+        return Stages.results(results).thenApply(all -> {
+            List<A> answers = new ArrayList<>();
+            List<Unreached> unreached = new ArrayList<>();
+            for (Result<A> result : all) {
+                if (result.answer != null) {
+                    answers.add(result.answer);
+                } else if (result.unreached != null) {
+                    unreached.add(result.unreached);
+                }
+            }
+            return new Answers<>(answers, unreached, unreached.isEmpty());
+        });
     }
 }

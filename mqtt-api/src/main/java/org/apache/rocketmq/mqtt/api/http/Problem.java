@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.http;
 
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.slf4j.Logger;
@@ -32,7 +32,7 @@ public record Problem(String title, int status, String code, String detail) {
 
     /** Describes why a request failed. Writes unexpected exceptions to the log. */
     public static Problem of(Throwable fault) {
-        Throwable cause = fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+        Throwable cause = Stages.causeOf(fault);
         if (cause instanceof ApiException known) {
             return of(known.code(), String.valueOf(known.getMessage()));
         }

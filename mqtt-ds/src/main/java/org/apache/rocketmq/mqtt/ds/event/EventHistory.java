@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.ds.event;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -59,21 +58,19 @@ final class EventHistory implements StoredClientEvents {
         if (topic.isEmpty()) {
             return CompletableFuture.completedStage(List.of());
         }
-        List<CompletableFuture<List<MessageExt>>> answers = cluster.answering().stream()
+        List<CompletionStage<List<MessageExt>>> answers = cluster.answering().stream()
                 .map(broker -> cluster.calls()
                         .keys()
                         .findLatest(
                                 broker,
                                 Namespaces.topicIn(Tenant.of(client), topic),
                                 ClientKey.of(client),
-                                beforeMillis)
-                        .toCompletableFuture())
+                                beforeMillis))
                 .toList();
-        return Stages.all(answers).thenApply(done -> {
-            List<MessageExt> messages = new ArrayList<>();
-            answers.forEach(answer -> messages.addAll(answer.join()));
+        return Stages.results(answers).thenApply(found -> {
             Set<String> ids = new HashSet<>();
-            return messages.stream()
+            return found.stream()
+                    .flatMap(List::stream)
                     .filter(message -> !ReceiptJson.TYPE.equals(message.getTags()))
                     .map(message -> JsonParser.parseString(new String(message.getBody(), StandardCharsets.UTF_8))
                             .getAsJsonObject())

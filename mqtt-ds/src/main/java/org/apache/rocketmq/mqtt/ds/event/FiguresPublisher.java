@@ -210,9 +210,8 @@ final class FiguresPublisher implements Duty, RouteListener {
                     return new NodeFigures(Map.of());
                 })
                 .toCompletableFuture()));
-        return Stages.all(all)
-                .thenApply(done ->
-                        all.stream().map(CompletableFuture::join).reduce(new NodeFigures(Map.of()), NodeFigures::plus));
+        return Stages.results(all)
+                .thenApply(figures -> figures.stream().reduce(new NodeFigures(Map.of()), NodeFigures::plus));
     }
 
     private ClusterFigures.Sample sample(NodeFigures sums, FigureSource.Stored stored) {

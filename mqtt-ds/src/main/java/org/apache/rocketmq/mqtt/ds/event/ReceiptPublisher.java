@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -111,16 +110,14 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
         // an id begins with the topic of its message, and so with the namespace
         String ofTenant = Namespaces.topicIn(cluster.calls().owners().knownTenantOf(messageId), topic);
         return cluster.routes().queues(ofTenant).thenCompose(exists -> {
-            List<CompletableFuture<List<MessageExt>>> answers = cluster.answering().stream()
+            List<CompletionStage<List<MessageExt>>> answers = cluster.answering().stream()
                     .filter(broker -> exists.isPresent())
-                    .map(broker -> cluster.calls()
-                            .keys()
-                            .findLatest(broker, ofTenant, keyOf(messageId), Long.MAX_VALUE)
-                            .toCompletableFuture())
+                    .map(broker ->
+                            cluster.calls().keys().findLatest(broker, ofTenant, keyOf(messageId), Long.MAX_VALUE))
                     .toList();
-            return Stages.all(answers)
-                    .thenApply(done -> answers.stream()
-                            .flatMap(answer -> answer.join().stream())
+            return Stages.results(answers)
+                    .thenApply(found -> found.stream()
+                            .flatMap(List::stream)
                             .filter(stored -> ReceiptJson.TYPE.equals(stored.getTags())
                                     && messageId.equals(messageIdIn(stored.getBody())))
                             .sorted(Comparator.comparingLong(MessageExt::getStoreTimestamp))

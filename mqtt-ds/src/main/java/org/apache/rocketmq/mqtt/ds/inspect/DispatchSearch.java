@@ -112,15 +112,13 @@ record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, Mess
 
     private CompletionStage<Optional<Found>> inReferenceOfOtherQueue(String reader) {
         return cluster.openTopics().queues(stored.getTopic()).thenCompose(route -> {
-            List<CompletableFuture<List<Long>>> all = route.map(TopicQueues::readable).orElse(List.of()).stream()
+            List<CompletionStage<List<Long>>> all = route.map(TopicQueues::readable).orElse(List.of()).stream()
                     .filter(queue -> queue.broker().equals(broker) && queue.queueId() != stored.getQueueId())
-                    .map(queue -> positionsBefore(queue).toCompletableFuture())
+                    .map(this::positionsBefore)
                     .toList();
-            return Stages.all(all).thenCompose(done -> {
-                List<Long> positions = all.stream()
-                        .flatMap(each -> each.join().stream())
-                        .sorted()
-                        .toList();
+            return Stages.results(all).thenCompose(found -> {
+                List<Long> positions =
+                        found.stream().flatMap(List::stream).sorted().toList();
                 int first = Math.max(0, positions.size() - MOST_NEIGHBOURS);
                 return inLastReference(reader, positions.subList(first, positions.size()));
             });

@@ -136,13 +136,10 @@ public record BacklogRanking(ClientDirectory directory, ClientOperations operati
 
     /** Leaves out groups, and clients that have connected or ended meanwhile. */
     private CompletionStage<List<Absent>> count(List<ClientDirectory.Entry> entries, Effort effort) {
-        List<CompletableFuture<Optional<Absent>>> all = entries.stream()
+        return Stages.found(entries.stream()
                 .filter(entry -> !entry.client().value().startsWith(TopicFilter.SHARED))
-                .map(entry -> count(entry.client(), effort).toCompletableFuture())
-                .toList();
-        return Stages.all(all)
-                .thenApply(done ->
-                        all.stream().flatMap(each -> each.join().stream()).toList());
+                .map(entry -> count(entry.client(), effort))
+                .toList());
     }
 
     private CompletionStage<Optional<Absent>> count(ClientId client, Effort effort) {

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.api.access.Role;
@@ -20,6 +19,7 @@ import org.apache.rocketmq.mqtt.api.resource.clients.Client.Connection;
 import org.apache.rocketmq.mqtt.api.resource.clients.ClientOperations.Disconnected;
 import org.apache.rocketmq.mqtt.api.resource.clients.ClientOperations.Ids;
 import org.apache.rocketmq.mqtt.api.resource.clients.ClientOperations.SearchRequest;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
@@ -109,18 +109,13 @@ public record ClientList(ClientDirectory directory, ClientOperations operations,
         if (ids.size() > MAX_IDS) {
             throw ApiException.invalid("id", ids.size() + " ids", "at most " + MAX_IDS);
         }
-        List<CompletableFuture<Optional<Found>>> all = ids.stream()
+        List<CompletionStage<Optional<Found>>> all = ids.stream()
                 .distinct()
                 .map(id -> Request.parse("id", id, ClientId::new, "a client id"))
-                .map(id -> directory.find(id).toCompletableFuture())
+                .map(directory::find)
                 .toList();
-        return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-                .thenApply(done -> new Page(
-                        all.stream()
-                                .flatMap(each -> each.join().stream())
-                                .map(Found::entry)
-                                .toList(),
-                        null));
+        return Stages.found(all)
+                .thenApply(found -> new Page(found.stream().map(Found::entry).toList(), null));
     }
 
     /** Asks the gateways for the connections of their clients. */

@@ -134,14 +134,11 @@ public final class Groups {
 
     private CompletionStage<Part> count(List<Group> groups) {
         Instant now = backlog.host().instant();
-        List<CompletableFuture<GroupView>> views = groups.stream()
-                .map(group -> backlog.count(group.unread())
-                        .thenApply(unread -> GroupView.of(group, unread, self, now))
-                        .toCompletableFuture())
+        List<CompletionStage<GroupView>> views = groups.stream()
+                .map(group -> backlog.count(group.unread()).thenApply(unread -> GroupView.of(group, unread, self, now)))
                 .toList();
-        return Stages.all(views)
-                .thenApply(done -> new Part(views.stream()
-                        .map(CompletableFuture::join)
+        return Stages.results(views)
+                .thenApply(all -> new Part(all.stream()
                         .sorted(Comparator.comparingLong(GroupView::waiting).reversed())
                         .limit(MAX_REPORTED)
                         .toList()));
@@ -174,14 +171,10 @@ public final class Groups {
 
     /** In the order of the ids. Leaves out groups that do not exist. */
     CompletionStage<List<GroupView>> describe(List<String> ids) {
-        return withMembers(ids).thenCompose(running -> {
-            List<CompletableFuture<Optional<GroupView>>> all = ids.stream()
-                    .map(id -> describe(id, running.byId.get(id)).toCompletableFuture())
-                    .toList();
-            return Stages.all(all)
-                    .thenApply(done ->
-                            all.stream().flatMap(each -> each.join().stream()).toList());
-        });
+        return withMembers(ids)
+                .thenCompose(running -> Stages.found(ids.stream()
+                        .map(id -> describe(id, running.byId.get(id)))
+                        .toList()));
     }
 
     private CompletionStage<Optional<GroupView>> describe(String id, @Nullable GroupView running) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.diagnosis.Progress;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.state.RetainedReference;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -39,11 +40,9 @@ public record InflightReader(LightQueues queues) {
 
     /** Never fails. */
     CompletionStage<List<InflightMessage>> read(List<Delivery> deliveries, Map<Integer, Long> sentAtMillis) {
-        List<CompletableFuture<InflightMessage>> all = deliveries.stream()
-                .map(each -> read(each, Progress.sentAt(each, sentAtMillis)).toCompletableFuture())
-                .toList();
-        return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-                .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
+        return Stages.results(deliveries.stream()
+                .map(each -> read(each, Progress.sentAt(each, sentAtMillis)))
+                .toList());
     }
 
     private CompletionStage<InflightMessage> read(Delivery delivery, @Nullable Instant sentAt) {

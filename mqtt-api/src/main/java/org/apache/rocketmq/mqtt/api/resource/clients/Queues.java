@@ -73,18 +73,10 @@ public record Queues(ClientDirectory directory, Backlog backlog, Groups groups) 
     /** In the order of the sessions. Leaves out queues that do not exist. */
     CompletionStage<QueuePage> describe(List<ClientId> sessions, @Nullable String next) {
         return groups.withMembers(sessions.stream().map(ClientId::value).toList())
-                .thenCompose(running -> {
-                    List<CompletableFuture<Optional<QueueView>>> all = sessions.stream()
-                            .map(id -> describe(id, running).toCompletableFuture())
-                            .toList();
-                    return Stages.all(all)
-                            .thenApply(done -> new QueuePage(
-                                    all.stream()
-                                            .flatMap(each -> each.join().stream())
-                                            .toList(),
-                                    next,
-                                    running.unreached()));
-                });
+                .thenCompose(running -> Stages.found(sessions.stream()
+                                .map(id -> describe(id, running))
+                                .toList())
+                        .thenApply(views -> new QueuePage(views, next, running.unreached())));
     }
 
     private CompletionStage<Optional<QueueView>> describe(ClientId id, Groups.Running running) {

@@ -138,16 +138,11 @@ public final class ForwardResource {
     }
 
     private CompletionStage<Part> count(List<Forwarding.Status> running) {
-        List<CompletableFuture<Status>> counted = running.stream()
-                .map(each -> clients.backlog()
-                        .count(each.behind())
-                        .thenApply(count -> new Status(each, count.messages()))
-                        .toCompletableFuture())
+        List<CompletionStage<Status>> counted = running.stream()
+                .map(each ->
+                        clients.backlog().count(each.behind()).thenApply(count -> new Status(each, count.messages())))
                 .toList();
-        return Stages.all(counted)
-                .thenApply(done -> new Part(
-                        nodes.self(),
-                        counted.stream().map(CompletableFuture::join).toList()));
+        return Stages.results(counted).thenApply(all -> new Part(nodes.self(), all));
     }
 
     public List<Route> routes() {
@@ -190,15 +185,12 @@ public final class ForwardResource {
                                 .flatMap(part -> part.running.stream())
                                 .anyMatch(status -> Count.AT_LEAST.equals(status.behindBound)));
         return counted.thenCompose(answers -> {
-            List<CompletableFuture<ForwardView>> views = forwards.stream()
+            List<CompletionStage<ForwardView>> views = forwards.stream()
                     .map(each -> clients.backlog()
                             .deadLetters(Forward.sessionOf(each.name()))
-                            .thenApply(dead -> view(each, running(each, answers.answers()), dead, request))
-                            .toCompletableFuture())
+                            .thenApply(dead -> view(each, running(each, answers.answers()), dead, request)))
                     .toList();
-            return Stages.all(views)
-                    .thenApply(done -> new ForwardList(
-                            views.stream().map(CompletableFuture::join).toList(), answers.unreached()));
+            return Stages.results(views).thenApply(all -> new ForwardList(all, answers.unreached()));
         });
     }
 

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
@@ -14,6 +13,7 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.MessageView;
 import org.apache.rocketmq.mqtt.api.resource.clients.ClientResource;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -105,15 +105,12 @@ public record DeadLetterResource(ClientResource clients, StoredQueues stored, Re
                 .filter(message -> !message.properties().isExpired(now))
                 .toList());
         Collections.reverse(messages);
-        List<CompletableFuture<Boolean>> stored = messages.stream()
-                .map(message -> redelivery
-                        .deliverAgain(client, atLeastOnce(message))
-                        .handle((done, fault) -> fault == null)
-                        .toCompletableFuture())
+        List<CompletionStage<Boolean>> stored = messages.stream()
+                .map(message ->
+                        redelivery.deliverAgain(client, atLeastOnce(message)).handle((done, fault) -> fault == null))
                 .toList();
-        return CompletableFuture.allOf(stored.toArray(CompletableFuture[]::new)).thenApply(done -> {
-            int delivered =
-                    (int) stored.stream().filter(CompletableFuture::join).count();
+        return Stages.results(stored).thenApply(areStored -> {
+            int delivered = Collections.frequency(areStored, true);
             int failed = messages.size() - delivered;
             if (delivered == 0 && failed > 0) {
                 throw new ApiException(

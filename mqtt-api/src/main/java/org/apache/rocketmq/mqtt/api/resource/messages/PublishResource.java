@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.api.resource.PublishChecks;
 import org.apache.rocketmq.mqtt.api.resource.PublishRequest;
 import org.apache.rocketmq.mqtt.api.resource.messages.Publisher.Published;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -129,14 +130,11 @@ public record PublishResource(
         for (int i = 0; i < messages.size(); i++) {
             results.add(publish(messages.get(i), key == null ? null : i + "\0" + key, request, awaited));
         }
-        return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-                .thenApply(done -> {
-                    List<BulkItem> items =
-                            results.stream().map(CompletableFuture::join).toList();
-                    int failed = (int)
-                            items.stream().filter(item -> item.problem != null).count();
-                    return Response.json(failed == 0 ? 200 : MULTI_STATUS, new BulkResult(items, failed));
-                });
+        return Stages.results(results).thenApply(items -> {
+            int failed =
+                    (int) items.stream().filter(item -> item.problem != null).count();
+            return Response.json(failed == 0 ? 200 : MULTI_STATUS, new BulkResult(items, failed));
+        });
     }
 
     /** @param awaited for each topic, the message of this request that the next one has to wait for */

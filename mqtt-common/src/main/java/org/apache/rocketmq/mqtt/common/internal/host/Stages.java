@@ -2,12 +2,15 @@
 package org.apache.rocketmq.mqtt.common.internal.host;
 
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Combines completion stages. */
 public final class Stages {
@@ -18,6 +21,20 @@ public final class Stages {
     public static CompletionStage<Void> all(Collection<? extends CompletionStage<?>> stages) {
         return CompletableFuture.allOf(
                 stages.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Like {@link #all}, with the results in the order of the stages. */
+    public static <T> CompletionStage<List<T>> results(List<? extends CompletionStage<T>> stages) {
+        return all(stages)
+                .thenApply(done -> stages.stream()
+                        .map(each -> each.toCompletableFuture().join())
+                        .toList());
+    }
+
+    /** Like {@link #results}, without the empty ones. */
+    public static <T> CompletionStage<List<T>> found(List<? extends CompletionStage<Optional<T>>> stages) {
+        return results(stages)
+                .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
     }
 
     /** Starts each action when the one before has succeeded. */
@@ -37,5 +54,23 @@ public final class Stages {
     /** Starts an asynchronous operation on the thread of an executor. */
     public static <T> CompletableFuture<T> start(Supplier<CompletionStage<T>> operation, Executor executor) {
         return CompletableFuture.supplyAsync(operation, executor).thenCompose(stage -> stage);
+    }
+
+    /** Starts an asynchronous operation on this thread. An exception from it becomes a failed stage. */
+    public static <T> CompletionStage<T> invoke(Supplier<CompletionStage<T>> operation) {
+        try {
+            return operation.get();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedStage(e);
+        }
+    }
+
+    /** Passes the end of a stage on to a future. */
+    public static void complete(CompletableFuture<Void> future, @Nullable Throwable fault) {
+        if (fault == null) {
+            future.complete(null);
+        } else {
+            future.completeExceptionally(fault);
+        }
     }
 }

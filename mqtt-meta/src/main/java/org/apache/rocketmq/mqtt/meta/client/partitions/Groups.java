@@ -37,11 +37,7 @@ public record Groups(List<GroupClient> all) {
 
     /** Starts an operation in each group at the same time. Fails if one of them fails. */
     public <T> CompletionStage<List<T>> inEach(Function<GroupClient, CompletionStage<T>> operation) {
-        List<CompletableFuture<T>> started = all.stream()
-                .map(group -> operation.apply(group).toCompletableFuture())
-                .toList();
-        return Stages.all(started)
-                .thenApply(done -> started.stream().map(CompletableFuture::join).toList());
+        return Stages.results(all.stream().map(operation).toList());
     }
 
     /** The same in ascending order, in which rows move too. So a read cannot miss a row that moves meanwhile. */
