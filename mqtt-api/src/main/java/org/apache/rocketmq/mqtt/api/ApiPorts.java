@@ -172,20 +172,6 @@ public record ApiPorts(
             Function<String, @Nullable String> topicLimits,
             boolean checksReading) {
 
-        /** Operators read the content of all messages. */
-        public Messages(
-                MessageStore store,
-                RetainedStore retained,
-                MessageArchive archive,
-                Redelivery redelivery,
-                RouteTable routes,
-                Authorizer authorizer,
-                String directTopic,
-                MessageSearch search,
-                Function<String, @Nullable String> topicLimits) {
-            this(store, retained, archive, redelivery, routes, authorizer, directTopic, search, topicLimits, false);
-        }
-
         /** @deprecated use the constructor with all ports */
         @Deprecated
         public Messages(
@@ -205,7 +191,8 @@ public record ApiPorts(
                     authorizer,
                     directTopic,
                     MissingPorts.of(MessageSearch.class),
-                    topic -> null);
+                    topic -> null,
+                    false);
         }
     }
 }

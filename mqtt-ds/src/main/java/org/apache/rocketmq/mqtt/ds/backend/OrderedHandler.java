@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -63,11 +64,7 @@ public final class OrderedHandler implements BackendMessageHandler {
                                 new GatewayException(Category.RETRY, "another node handles the message")))
                 .whenComplete((done, fault) -> {
                     last.remove(queue, handled);
-                    if (fault == null) {
-                        handled.complete(null);
-                    } else {
-                        handled.completeExceptionally(fault);
-                    }
+                    Stages.complete(handled, fault);
                 });
         return handled;
     }

@@ -275,8 +275,8 @@ final class QueueDispatcher implements QueueHandler {
                     if (retained != null) {
                         retained.finish();
                     }
-                    finish(ended.done, fault);
-                    all.forEach(each -> finish(each.done(), fault));
+                    Stages.complete(ended.done, fault);
+                    all.forEach(each -> Stages.complete(each.done(), fault));
                 });
     }
 
@@ -400,7 +400,7 @@ final class QueueDispatcher implements QueueHandler {
                         ? stored
                         : CompletableFuture.<Void>completedStage(null))
                 .exceptionallyCompose(fault -> {
-                    finish(message.done(), fault);
+                    Stages.complete(message.done(), fault);
                     return unlessSkipped(fault);
                 });
     }
@@ -410,13 +410,5 @@ final class QueueDispatcher implements QueueHandler {
         return assignment.givesUpAfter(fault)
                 ? CompletableFuture.completedStage(null)
                 : CompletableFuture.failedStage(fault);
-    }
-
-    private static void finish(CompletableFuture<Void> done, @Nullable Throwable fault) {
-        if (fault == null) {
-            done.complete(null);
-        } else {
-            done.completeExceptionally(fault);
-        }
     }
 }

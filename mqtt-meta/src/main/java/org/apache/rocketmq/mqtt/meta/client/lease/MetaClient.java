@@ -17,6 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -270,12 +271,8 @@ public final class MetaClient implements AutoCloseable {
     }
 
     private void attempt(byte[] entry) {
-        CompletionStage<Reply> reply;
-        try {
-            reply = transport.write(entry);
-        } catch (RuntimeException e) { // the entry must be repeated even if the transport throws
-            reply = CompletableFuture.failedStage(e);
-        }
+        // The entry must be repeated even if the transport throws.
+        CompletionStage<Reply> reply = Stages.invoke(() -> transport.write(entry));
         CompletionStage<Reply> unused =
                 reply.whenComplete((done, fault) -> onThread(() -> answered(entry, done, fault)));
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.port.Duties.Duty;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -200,12 +201,7 @@ public final class MetaDuties implements Duties, AutoCloseable {
         private void end() {
             phase = Phase.CHANGING;
             LOG.info("duty ends duty={}", name);
-            CompletionStage<Void> ended;
-            try {
-                ended = duty.end();
-            } catch (RuntimeException e) { // handled like a stage that fails
-                ended = CompletableFuture.failedStage(e);
-            }
+            CompletionStage<Void> ended = Stages.invoke(duty::end);
             CompletionStage<Void> unused = ended.whenComplete((done, fault) -> later(() -> {
                 if (fault != null) {
                     LOG.error("duty failed to end duty={}", name, fault);

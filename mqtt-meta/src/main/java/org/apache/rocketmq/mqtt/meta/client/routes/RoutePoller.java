@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -175,12 +176,8 @@ public final class RoutePoller implements AutoCloseable {
         Query.RouteChanges query = new Query.RouteChanges(
                 lease.node(), lease.incarnation(), since, ROWS, isBehind ? null : cursor, clusterStateSince, true);
 
-        CompletionStage<RouteDelta> answer;
-        try {
-            answer = transport.poll(query, waitMillis);
-        } catch (RuntimeException e) { // polling must continue even if the transport throws
-            answer = CompletableFuture.failedStage(e);
-        }
+        // Polling must continue even if the transport throws.
+        CompletionStage<RouteDelta> answer = Stages.invoke(() -> transport.poll(query, waitMillis));
         CompletionStage<RouteDelta> unused =
                 answer.whenComplete((delta, fault) -> onThread(() -> answered(query, delta, fault)));
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.command.Command;
@@ -122,11 +123,7 @@ final class RouteSender {
         CompletionStage<?> unusedStage = sent.whenComplete((done, fault) -> {
             List<TopicFilter> unused = close(batch); // a command that was refused at once is still open
             for (CompletableFuture<Void> caller : batch.callers) {
-                if (fault == null) {
-                    caller.complete(null);
-                } else {
-                    caller.completeExceptionally(fault);
-                }
+                Stages.complete(caller, fault);
             }
         });
     }
