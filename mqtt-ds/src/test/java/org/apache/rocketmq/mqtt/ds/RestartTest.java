@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -36,6 +37,7 @@ import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
@@ -161,6 +163,51 @@ final class RestartTest {
         await().atMost(20, SECONDS)
                 .untilAsserted(() ->
                         assertThat(meters.count("mqtt_store_searches_found")).isPositive());
+    }
+
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void theFirstSubscriberGetsAValueThatWasBeingRetainedAlsoAfterARestart() throws Exception {
+        String nameServer = SharedRocketMq.get().namesrvAddr();
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Void> subscribed = new CompletableFuture<>();
+        DataServer first = server(nameServer, metadata, new RetainedStore() {
+            @Override
+            public CompletionStage<Long> put(Message message, Origin origin) {
+                if (!message.topic().firstLevel().equals(topic)) {
+                    return metadata.put(message, origin);
+                }
+                begun.complete(null);
+                return subscribed
+                        .thenCompose(now -> metadata.put(message, origin))
+                        .thenApply(withoutRevision -> 1L);
+            }
+
+            @Override
+            public CompletionStage<Page> find(TopicFilter filter, TopicName after, int maxBytes) {
+                return metadata.find(filter, after, maxBytes);
+            }
+        });
+        append(first, "creates the topic").get(20, SECONDS);
+        DefaultMQProducer service = service(nameServer);
+        retain(service, topic + "/state", "on its way", false);
+        begun.get(60, SECONDS);
+
+        TopicFilter filter = new TopicFilter(topic + "/+");
+        routes.add(filter);
+        StartPoint from =
+                first.queues().startPoint(filter).toCompletableFuture().get(20, SECONDS);
+        Subscriber device = open.add(Subscriber.resuming(filter, from, first));
+        subscribed.complete(null);
+        send(service, belowTopic("later"));
+        await().atMost(60, SECONDS).until(() -> device.payloads().contains("later"));
+        assertThat(device.payloads()).containsExactly("on its way", "later");
+
+        first.close();
+        Subscriber back = open.add(Subscriber.resuming(filter, from, server(nameServer, metadata)));
+        send(service, belowTopic("last"));
+        await().atMost(60, SECONDS).until(() -> back.payloads().contains("last"));
+        assertThat(back.payloads()).containsExactly("on its way", "later", "last");
     }
 
     /** The second gateway has none of the messages in its memory, and finds the references of the first. */
@@ -498,12 +545,15 @@ final class RestartTest {
     }
 
     private DataServer server(String nameServer, InMemoryMetadata known) {
-        Bookmarks bookmarks = known;
+        return server(nameServer, known, known);
+    }
+
+    private DataServer server(String nameServer, Bookmarks bookmarks, RetainedStore retained) {
         DataServer server = open.add(new DataServer(
                 new TestSettings(nameServer)
                         .storeTimeout(Duration.ofSeconds(60))
                         .build(),
-                TestSettings.singleNode(routes, bookmarks, known),
+                TestSettings.singleNode(routes, bookmarks, retained),
                 open.scheduler(),
                 new PauseDetector(),
                 Tracer.NONE,

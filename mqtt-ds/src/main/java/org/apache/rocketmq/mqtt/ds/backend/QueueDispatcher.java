@@ -112,6 +112,13 @@ final class QueueDispatcher implements QueueHandler {
                             : Dispatch.Finder.DIRECT;
             handled = handled.thenCombine(((Router) each).handle(stored, again, this), (one, other) -> null);
         }
+        Message unrouted = batch == null || batch.retained == null ? null : batch.retained.ifUnrouted(stored);
+        if (unrouted != null && handlers.stream().noneMatch(each -> each.name().equals(DispatchKeys.ROUTED))) {
+            // The first subscriber of the topic may read the retained messages while this one is being written.
+            finder = Dispatch.Finder.ROUTED;
+            handled = handled.thenCombine(
+                    add(DispatchKeys.ROUTED, stored, unrouted, Set.of(), again), (one, other) -> null);
+        }
         Set<QueueName> named = MessageCodec.queueOffsets(stored).keySet();
         // The message is in no feed. If this gateway ends before the others know of it, the next reader must tell them.
         return named.isEmpty()

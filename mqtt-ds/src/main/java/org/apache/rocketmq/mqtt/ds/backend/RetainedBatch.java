@@ -74,6 +74,17 @@ final class RetainedBatch {
         return items.containsKey(stored);
     }
 
+    /** Null unless the message is to be retained, and nothing would route it afterwards. */
+    @Nullable
+    Message ifUnrouted(MessageExt stored) {
+        Item item = items.get(stored);
+        return item == null
+                        || item.routed != null
+                        || !MessageCodec.queueNames(stored).isEmpty()
+                ? null
+                : item.message;
+    }
+
     /** The message repeats an earlier send. */
     void remove(MessageExt stored) {
         items.remove(stored);
