@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.meta.command.RouteShapes;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the keys of rows. Node names end with a zero byte, which no key contains. Numbers are big-endian. */
+@SuppressWarnings("MutablePublicArray") // prefixes are only read, and a copy for each row would cost time
 public final class Keys {
 
     /** The kinds of keys in {@code Table.MIXED}. Those by time have the time next. */

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /** The keys and rows of quotas in {@code Table.MIXED}. There are none until a limit is set, or a tenant is used. */
+@SuppressWarnings("MutablePublicArray") // prefixes are only read, and a copy for each row would cost time
 public final class QuotaKeys {
     public static final byte[] SUMMARY = {48};
     static final byte[] ACCOUNTS = {49};
