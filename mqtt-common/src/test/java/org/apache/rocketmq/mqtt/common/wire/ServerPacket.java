@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A packet of a server. Its methods read the fields of the body one after the other. It shares no code with the
- * gateway, whose mistakes it would repeat.
+/**
+ * A packet of a server. Its methods read the fields of the body one after the other. It shares no code with the
+ * gateway, so that it can find the gateway's mistakes.
  */
 public record ServerPacket(int type, int flags, ByteBuffer body) {
 

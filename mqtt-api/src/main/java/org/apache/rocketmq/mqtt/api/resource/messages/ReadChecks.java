@@ -18,7 +18,7 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 
 /**
- * Takes the content out of each {@code MessageView} whose topic an operator may not subscribe to. It works on the
+ * Hides the content of a message from an operator who may not subscribe to its topic. It works on the
  * answers, so that no route can forget it. Lower roles get no content, and admins can change the rules. Safe for any thread.
  */
 public record ReadChecks(Authorizer authorizer) {
