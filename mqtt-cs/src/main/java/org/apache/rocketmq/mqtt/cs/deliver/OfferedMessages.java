@@ -74,7 +74,7 @@ final class OfferedMessages {
     }
 
     void offer(QueueSubscription subscription, Offer offer) {
-        if (isFreeFor(offer) && subscription.takes(offer)) {
+        if (isFreeFor(subscription, offer) && subscription.takes(offer)) {
             send(subscription, offer);
         } else {
             sources.noteChange(); // later offers must not overtake this one
@@ -86,14 +86,16 @@ final class OfferedMessages {
      * A session that has changed since the sender got its oldest message may have sent this one from its queue, or may
      * need an earlier one that it was not offered.
      */
-    private boolean isFreeFor(Offer offer) {
+    private boolean isFreeFor(QueueSubscription subscription, Offer offer) {
         return (hold == null || (hold.check == null && hold.sent.size() < MOST))
                 && (!context.writer.isStored() || context.loop.sessions.storesSentAhead())
                 && !context.loop.scheduler.awaitsLease()
                 && window.resender() == null
                 && window.room() > 0
                 && sources.isIdleSince(offer.sinceNanos())
-                && merges.areAtEnd(offer.broker());
+                && (offer.storedAt() < 0
+                        ? merges.areAtEnd(offer.broker())
+                        : hold == null && merges.isNext(subscription, offer.broker(), offer.storedAt()));
     }
 
     private void send(QueueSubscription subscription, Offer offer) {
@@ -107,7 +109,7 @@ final class OfferedMessages {
         Sent sent = new Sent(subscription, offer, window.addUnplaced(subscription.queue, offer.broker(), now));
         held.sent.add(sent);
         context.meters.early.increment();
-        context.meters.beforeStored.increment();
+        context.meters.beforeStored.add(offer.storedAt() < 0 ? 1 : 0);
         context.output.write(new OutgoingMessage(
                 message,
                 Qos.AT_LEAST_ONCE,

@@ -109,6 +109,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         return sentAhead.toList();
     }
 
+    boolean hasSent(long position) {
+        return position < sentUpTo() || sentAhead.contains(position);
+    }
+
     /** The client has got the message at a log position in another way. */
     void sentAlready(long position) {
         if (position >= sentUpTo()) {

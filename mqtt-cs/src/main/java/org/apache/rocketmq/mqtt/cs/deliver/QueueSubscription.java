@@ -412,6 +412,12 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         return delivery == null ? expectedFrom(broker) : delivery.nextPosition();
     }
 
+    /** Whether no connection has got the message at a log position, and all earlier ones are announced. */
+    boolean lacks(String broker, long position) {
+        QueueDelivery delivery = find(broker);
+        return !lacksRoute && position >= from.at(broker) && (delivery == null || !delivery.hasSent(position));
+    }
+
     /** Whether all known messages before a point were sent or omitted. */
     public boolean hasPassed(StartPoint point) {
         return point.marks().entrySet().stream().allMatch(end -> nextPosition(end.getKey()) >= end.getValue())

@@ -154,9 +154,20 @@ final class SessionMerges {
 
     /** Whether a new message at a broker would overtake none, also none that another broker got before a change. */
     boolean areAtEnd(String broker) {
+        return haveReached(broker, Cursor.NONE) && areOtherBrokersAtEnd(broker);
+    }
+
+    /** The same for the next message of a subscription, which expects it already. */
+    boolean isNext(QueueSubscription own, String broker, long position) {
+        return subscriptions.size() <= Slices.SIZE
+                && own.lacks(broker, position)
+                && subscriptions.stream().allMatch(each -> each == own || each.nextPosition(broker) == Cursor.NONE)
+                && areOtherBrokersAtEnd(broker);
+    }
+
+    private boolean areOtherBrokersAtEnd(String broker) {
         StartPoint cut = cutBefore(broker, Cursor.NONE);
-        return haveReached(broker, Cursor.NONE)
-                && (cut == null || haveReachedElsewhere(broker, cut))
+        return (cut == null || haveReachedElsewhere(broker, cut))
                 && !haveBacklogElsewhere(broker, Long.MAX_VALUE, true);
     }
 

@@ -32,6 +32,9 @@ record DispatchStep(List<Dispatch> messages, Form form) {
     /** Bytes of a payload that gets a reference of its own. */
     private static final int LARGE = 4 << 10;
 
+    /** The same if its subscribers get it from the memory of this gateway. A smaller one takes less than a reference. */
+    private static final int LARGE_IN_MEMORY = 128;
+
     /** The same if another gateway reads it. Storing so many bytes again takes about as long as its second request. */
     private static final int LARGE_FOR_PEER = 32 << 10;
 
@@ -128,8 +131,10 @@ record DispatchStep(List<Dispatch> messages, Form form) {
 
         private static boolean isLarge(Dispatch message, ReferenceStore references) {
             int size = message.message().payload().size();
-            return size >= LARGE_FOR_PEER
-                    || (size >= LARGE && message.queues().stream().noneMatch(references::isReadByPeer));
+            if (message.queues().stream().anyMatch(references::isReadByPeer)) {
+                return size >= LARGE_FOR_PEER;
+            }
+            return size >= (message.queues().stream().allMatch(references::isReadHere) ? LARGE_IN_MEMORY : LARGE);
         }
     }
 }

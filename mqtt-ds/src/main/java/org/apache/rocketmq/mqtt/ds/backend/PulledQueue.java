@@ -58,6 +58,8 @@ final class PulledQueue implements LogMerge.Queue {
     private long ownMessagesInARow;
     private long skippedInARow;
     private boolean letsGather;
+    private boolean joinsRound;
+    private boolean isRoundDue;
 
     PulledQueue(
             QueueAddress address,
@@ -139,10 +141,22 @@ final class PulledQueue implements LogMerge.Queue {
         if (isFetching) {
             return null;
         }
-        if (holdsBack(earliest) ? !seemsAtEnd() : next < end && runsOut()) {
+        if (isRoundDue || (holdsBack(earliest) ? !seemsAtEnd() : next < end && runsOut())) {
             return fetch(seen);
         }
-        return waiting.isEmpty() && !isHolding ? hold() : null;
+        if (!waiting.isEmpty() || isHolding) {
+            return null;
+        }
+        return joinsRound && next >= end ? awaitRound() : hold();
+    }
+
+    /** Takes the place of a held pull. */
+    private CompletionStage<Runnable> awaitRound() {
+        isHolding = true;
+        return pauses.nextRound().thenApply(begun -> () -> {
+            isHolding = false;
+            isRoundDue = true;
+        });
     }
 
     private boolean runsOut() {
@@ -175,6 +189,7 @@ final class PulledQueue implements LogMerge.Queue {
     private CompletionStage<Runnable> fetch(long seen) {
         long from = next;
         isFetching = true;
+        isRoundDue = false;
         isEndUnknown = false;
         context.pullTerms().pulls().increment();
         return source.pullNow(handler.filter(), from, nextSize(), end)
@@ -196,6 +211,7 @@ final class PulledQueue implements LogMerge.Queue {
     }
 
     private void add(long from, PullResponse response) {
+        joinsRound = false;
         if (response.outcome() == PullResponse.Outcome.NOTHING_NEW) {
             return;
         }
@@ -241,6 +257,7 @@ final class PulledQueue implements LogMerge.Queue {
         skippedInARow = isNeeded ? 0 : skippedInARow + 1;
         if (isNeeded) {
             pauses.onNeeded();
+            joinsRound = pauses.hasRounds();
             waiting.add(message);
         }
     }

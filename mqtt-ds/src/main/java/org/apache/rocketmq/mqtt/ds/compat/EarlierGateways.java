@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
+import org.apache.rocketmq.mqtt.ds.peer.ArrivalNotice;
 import org.apache.rocketmq.mqtt.ds.peer.MessageNotices;
 import org.apache.rocketmq.mqtt.ds.peer.NoticeProtocol;
 import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
@@ -66,9 +67,14 @@ public final class EarlierGateways implements NoticeProtocol, AutoCloseable {
 
     @Override
     public CompletionStage<Payload> send(String node, MessageNotices notices) {
+        if (nodes.allSupport(Feature.FORMAT_5)) {
+            return present.send(node, notices);
+        }
+        List<ArrivalNotice> known =
+                notices.notices().stream().map(ArrivalNotice::withoutRun).toList();
         return hasFeeds()
-                ? present.send(node, notices)
-                : peers.ask(node, Service.ARRIVALS, EarlierNotices.encode(notices.notices()));
+                ? present.send(node, new MessageNotices(notices.stream(), known))
+                : peers.ask(node, Service.ARRIVALS, EarlierNotices.encode(known));
     }
 
     /** Earlier releases ask with an empty request whether the service is known, and call its format version 1. */

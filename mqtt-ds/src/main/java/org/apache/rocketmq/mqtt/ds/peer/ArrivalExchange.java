@@ -68,6 +68,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     private final InterestedNodes interested;
     private final SubscribedQueues own;
     private final MissedMessageSweep sweep;
+    private final FirstMessages firstMessages;
     private final Cluster cluster;
     private final Function<String, PeerOutbox> newOutbox;
     private final FutureGenerationNotices futureGenerations;
@@ -108,6 +109,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         this.recent = new RecentArrivals(RECENT_QUEUES, cluster.host()::nanos);
         this.own = own;
         this.sweep = sweep;
+        this.firstMessages = new FirstMessages(own, sweep);
         this.cluster = cluster;
         this.takesMessages = takesMessages;
         PeerOutbox.SentNotices sent = new PeerOutbox.SentNotices(meters);
@@ -212,16 +214,37 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     @Override
     public void onArrival(QueueName queue, Broker broker, long position, @Nullable Content content, Source source) {
         own.onArrival(queue, broker, position, content, source, false);
-        tellPeers(queue, broker, position, content, Recipients.UNKNOWN);
+        tellPeers(queue, broker, position, content, null, Recipients.UNKNOWN);
     }
 
     @Override
     public void onStored(QueueName queue, Broker broker, long position, @Nullable Content content, Recipients to) {
         own.onArrival(queue, broker, position, content, Source.OWN, to.feeds().contains(ownFeed));
-        tellPeers(queue, broker, position, content, to);
+        tellPeers(queue, broker, position, content, null, to);
     }
 
-    private void tellPeers(QueueName queue, Broker broker, long position, @Nullable Content content, Recipients to) {
+    @Override
+    public void onDispatched(QueueName queue, Broker broker, long position, Content content, Run run, Recipients to) {
+        Content early = offerFirst(queue, broker, position, content, run);
+        own.onArrival(queue, broker, position, early, Source.OWN, to.feeds().contains(ownFeed));
+        tellPeers(queue, broker, position, content, run, to);
+    }
+
+    /** Returns what the reader of the queue may give to its subscribers at once. */
+    private @Nullable Content offerFirst(QueueName queue, Broker broker, long position, Content content, Run run) {
+        if (position != UNKNOWN && !broker.isOfEarlierGeneration(position)) {
+            firstMessages.offer(queue, broker, position, content, run);
+        }
+        return run.isFirstInQueue() ? null : content;
+    }
+
+    private void tellPeers(
+            QueueName queue,
+            Broker broker,
+            long position,
+            @Nullable Content content,
+            @Nullable Run run,
+            Recipients to) {
         if (!isCluster) {
             return;
         }
@@ -231,7 +254,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         Map<String, String> living = livingPeers;
         for (String node : known == null ? readersOf(queue, living) : known) {
             ArrivalNotice notice = content != null && content.message().weight() <= MOST_SENT
-                    ? new ArrivalNotice(queue, broker.name(), position, content.message(), content.part(), false)
+                    ? new ArrivalNotice(queue, broker.name(), position, content.message(), content.part(), false, run)
                     : new ArrivalNotice(queue, broker.name(), position);
             send(node, to.feeds().contains(living.getOrDefault(node, "")) ? notice.inFeed() : notice);
         }
@@ -258,6 +281,11 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
                 .map(PeerOutbox::whenKnown)
                 .filter(Objects::nonNull)
                 .toList());
+    }
+
+    @Override
+    public boolean isReadHere(QueueName queue) {
+        return own.isSubscribed(queue);
     }
 
     @Override
@@ -348,8 +376,11 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         Content content = notice.message() == null || !takesMessages
                 ? null
                 : new Content(notice.message(), stream, notice.part());
-        own.onArrival(
-                notice.queue(), broker, isComparable ? position : UNKNOWN, content, Source.PEER, notice.isInFeed());
+        long known = isComparable ? position : UNKNOWN;
+        if (content != null && notice.run() != null) {
+            content = offerFirst(notice.queue(), broker, known, content, notice.run());
+        }
+        own.onArrival(notice.queue(), broker, known, content, Source.PEER, notice.isInFeed());
     }
 
     /** Holds back notices of an unknown log generation until the broker's state was read. Thread-safe. */

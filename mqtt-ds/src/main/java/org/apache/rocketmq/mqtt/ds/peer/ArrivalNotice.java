@@ -5,6 +5,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Run;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param message null if the gateway must read the message from the broker
  * @param isInFeed whether the message names the feed of that gateway
+ * @param run null unless the notice has a message of a service
  */
 public record ArrivalNotice(
         QueueName queue,
@@ -19,7 +21,8 @@ public record ArrivalNotice(
         long position,
         @Nullable Message message,
         Part part,
-        boolean isInFeed) {
+        boolean isInFeed,
+        @Nullable Run run) {
 
     // No queue has these names, so gateways of earlier releases ignore notices with them.
 
@@ -33,7 +36,7 @@ public record ArrivalNotice(
     static final QueueName FEED_LEFT_OUT = new QueueName("~unfed");
 
     ArrivalNotice(QueueName queue, String broker, long position, @Nullable Message message) {
-        this(queue, broker, position, message, Part.WHOLE, false);
+        this(queue, broker, position, message, Part.WHOLE, false, null);
     }
 
     public ArrivalNotice(QueueName queue, String broker, long position) {
@@ -46,11 +49,18 @@ public record ArrivalNotice(
     }
 
     ArrivalNotice withoutMessage() {
-        return message == null ? this : new ArrivalNotice(queue, broker, position, null, Part.WHOLE, isInFeed);
+        return message == null ? this : new ArrivalNotice(queue, broker, position, null, Part.WHOLE, isInFeed, null);
+    }
+
+    /** For a gateway that knows no runs. */
+    public ArrivalNotice withoutRun() {
+        return run != null && run.isFirstInQueue()
+                ? withoutMessage()
+                : new ArrivalNotice(queue, broker, position, message, part, isInFeed, null);
     }
 
     ArrivalNotice inFeed() {
-        return new ArrivalNotice(queue, broker, position, message, part, true);
+        return new ArrivalNotice(queue, broker, position, message, part, true, run);
     }
 
     /** Bytes of the message. */

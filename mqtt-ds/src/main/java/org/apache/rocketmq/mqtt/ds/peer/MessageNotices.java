@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Run;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,9 @@ public record MessageNotices(long stream, List<ArrivalNotice> notices) {
     /** The message is in the feed; then one of the above. */
     private static final byte IN_FEED = 4;
 
+    /** A {@link Run} (9 bytes); then one of the above. */
+    private static final byte RUN = 5;
+
     /**
      * Binary format: version (1 byte), stream (8), number of notices (4); per notice the names of queue and broker, the
      * position (8), what follows (1), and for a message its RocketMQ properties and body, each after its length (4).
@@ -57,6 +61,10 @@ public record MessageNotices(long stream, List<ArrivalNotice> notices) {
             NAME.write(out, notice.queue().value());
             NAME.write(out, notice.broker());
             out.i64(notice.position());
+            Run run = notice.run();
+            if (run != null) {
+                out.u8(RUN).i64(run.id()).u8(run.isFirstInQueue() ? 1 : 0);
+            }
             if (notice.isInFeed()) {
                 out.u8(IN_FEED);
             }
@@ -92,12 +100,14 @@ public record MessageNotices(long stream, List<ArrivalNotice> notices) {
             String broker = NAME.read(in);
             long position = in.i64();
             int kind = in.u8();
+            Run run = kind == RUN ? new Run(in.i64(), in.u8() != 0) : null;
+            kind = kind == RUN ? in.u8() : kind;
             boolean isInFeed = kind == IN_FEED;
             kind = isInFeed ? in.u8() : kind;
             Part part = kind == PART ? new Part(in.u8(), in.u8(), in.u8()) : Part.WHOLE;
             kind = kind == PART ? in.u8() : kind;
             last = kind == MESSAGE ? message(in, queue) : last;
-            notices.add(new ArrivalNotice(queue, broker, position, kind == NOTHING ? null : last, part, isInFeed));
+            notices.add(new ArrivalNotice(queue, broker, position, kind == NOTHING ? null : last, part, isInFeed, run));
         }
         return new MessageNotices(stream, notices);
     }

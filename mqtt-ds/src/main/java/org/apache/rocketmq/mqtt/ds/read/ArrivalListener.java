@@ -34,6 +34,11 @@ public interface ArrivalListener {
         onArrival(queue, broker, position, content, Source.OWN);
     }
 
+    /** Like {@link #onStored}, for a service's message that subscribers may get from memory. */
+    default void onDispatched(QueueName queue, Broker broker, long position, Content content, Run run, Recipients to) {
+        onStored(queue, broker, position, run.isFirstInQueue ? null : content, to);
+    }
+
     /** To be called before a message for some queues is sent to a broker. */
     default Recipients recipientsOf(Collection<QueueName> queues, Broker broker) {
         return Recipients.UNKNOWN;
@@ -59,10 +64,22 @@ public interface ArrivalListener {
         return null;
     }
 
+    /** Whether this gateway has subscribers of a queue. */
+    default boolean isReadHere(QueueName queue) {
+        return false;
+    }
+
     /** Whether another gateway has subscribers of a queue. */
     default boolean isReadByPeer(QueueName queue) {
         return false;
     }
+
+    /**
+     * The entries that one reader of services' messages stores and announces, as long as none enters the queues in another way.
+     *
+     * @param isFirstInQueue whether the queue gets its first one, which may follow an entry that nobody has announced
+     */
+    record Run(long id, boolean isFirstInQueue) {}
 
     /** Who gets a message only when its entry is stored. Absent clients do not count. */
     enum Awaited {

@@ -12,9 +12,16 @@ final class DueChecks {
     private long subscribedAtNanos;
     private long dueAtNanos;
     private int due;
+    private boolean hasSubscriber;
 
     synchronized void subscribed(long nowNanos) {
         subscribedAtNanos = nowNanos;
+        hasSubscriber = true;
+    }
+
+    /** False also until the first subscriber has been told of the messages that came just before it. */
+    synchronized boolean areNone() {
+        return hasSubscriber && due == 0;
     }
 
     synchronized boolean hasSubscriberSince(long nanos) {

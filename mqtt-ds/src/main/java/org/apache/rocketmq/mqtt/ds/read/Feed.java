@@ -62,8 +62,8 @@ final class Feed {
     private long waits;
 
     private boolean isClosed;
-    /** All entries up to this log position were handed over. */
-    private long readTo = -1;
+    /** All entries up to this log position were handed over. Any thread reads it. */
+    private volatile long readTo = -1;
     /** The broker has shown the message at this log position in another queue, so it has indexed all before. */
     private long indexedTo = -1;
     /** Subscribers wait for the entry at this log position. */
@@ -151,6 +151,10 @@ final class Feed {
         CompletableFuture<Void> reached = reaching.computeIfAbsent(position, first -> new CompletableFuture<>());
         restart();
         return reached;
+    }
+
+    boolean hasPassed(long position) {
+        return position <= readTo;
     }
 
     /** Subscribers wait for the entry at a log position. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
@@ -46,6 +47,11 @@ public final class MissedMessageSweep implements AutoCloseable {
     private final Meters.Counter found;
     private final SweepPlan plan;
     private volatile List<RepeatingTask> tasks = List.of();
+    /** Counts the reasons to look for messages. A round that begins after one of them answers it. */
+    private final AtomicLong reasons = new AtomicLong();
+
+    private volatile long answeredReasons;
+    private long plannedReasons;
     private boolean running;
     private int requestsPerStep;
     private boolean isUrgentDue; // after the running round
@@ -77,7 +83,7 @@ public final class MissedMessageSweep implements AutoCloseable {
 
     /** Notices of any queue may be lost. Any thread. */
     public void checkAll() {
-        scheduler.after(0, () -> {
+        planSoon(() -> {
             plan.checkAllAt(cluster.brokers());
             startUrgentRound();
         });
@@ -86,7 +92,20 @@ public final class MissedMessageSweep implements AutoCloseable {
     /** Notices from just before recent subscriptions may be lost. Any thread. */
     public void checkNewSubscriptions() {
         long now = cluster.host().nanos();
-        scheduler.after(0, () -> plan.checkSince(now));
+        planSoon(() -> plan.checkSince(now));
+    }
+
+    private void planSoon(Runnable planning) {
+        reasons.incrementAndGet();
+        scheduler.after(0, () -> {
+            plannedReasons++;
+            planning.run();
+        });
+    }
+
+    /** Whether a queue may have a message that is neither announced nor in a feed. Any thread. */
+    public boolean suspectsMessages() {
+        return answeredReasons != reasons.get();
     }
 
     /** A message for an old subscription may now depend on its sender's notice. Any thread. */
@@ -99,8 +118,11 @@ public final class MissedMessageSweep implements AutoCloseable {
         boolean hasEnded = !living.containsAll(knownNodes);
         knownNodes = List.copyOf(living);
         if (hasEnded) {
-            plan.onGatewayEnd(allLinkedAtNanos, cluster.brokers());
-            startUrgentRound();
+            long linkedAtNanos = allLinkedAtNanos;
+            planSoon(() -> {
+                plan.onGatewayEnd(linkedAtNanos, cluster.brokers());
+                startUrgentRound();
+            });
         }
     }
 
@@ -120,7 +142,7 @@ public final class MissedMessageSweep implements AutoCloseable {
         isUrgentDue = running;
         requestsPerStep = MAX_REQUESTS;
         if (!running) {
-            run(plan.takeUrgent(cluster.brokers()).iterator());
+            run(plan.takeUrgent(cluster.brokers()).iterator(), plannedReasons);
         }
     }
 
@@ -130,19 +152,23 @@ public final class MissedMessageSweep implements AutoCloseable {
             List<Check> round =
                     plan.takeRegular(cluster.brokers(), cluster.host().nanos());
             requestsPerStep = Math.max(MIN_REQUESTS, Math.min(MAX_REQUESTS, round.size() / REGULAR_STEPS));
-            run(round.iterator());
+            run(round.iterator(), plannedReasons);
         }
     }
 
-    private void run(Iterator<Check> round) {
+    private void run(Iterator<Check> round, long answers) {
         running = round.hasNext();
         if (running) {
             List<CompletionStage<Void>> requests = new ArrayList<>();
             while (requests.size() < requestsPerStep && round.hasNext()) {
                 requests.add(check(round.next()));
             }
-            Stages.all(requests).whenComplete((done, fault) -> scheduler.after(PAUSE_MILLIS, () -> run(round)));
-        } else if (isUrgentDue) {
+            Stages.all(requests)
+                    .whenComplete((done, fault) -> scheduler.after(PAUSE_MILLIS, () -> run(round, answers)));
+            return;
+        }
+        answeredReasons = answers;
+        if (isUrgentDue) {
             startUrgentRound();
         }
     }

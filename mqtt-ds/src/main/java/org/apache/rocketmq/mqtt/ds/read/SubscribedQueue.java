@@ -44,6 +44,9 @@ final class SubscribedQueue {
     /** The start of the next reader at one broker. A search or the close of an idle reader sets it. */
     private volatile @Nullable Rest rest;
 
+    /** The brokers whose master has answered such a question. Changed under this. */
+    private List<Broker> searchedAt = List.of();
+
     /** Whether a search has trusted the end at any broker since the offsets were renewed. */
     private volatile boolean lacksProof;
 
@@ -86,6 +89,7 @@ final class SubscribedQueue {
     synchronized boolean add(Subscriber subscriber) {
         if (!closed) {
             subscribers = Ordered.with(subscribers, subscriber);
+            searchedAt = List.of();
             for (SharedQueueReader reader : readers.values()) {
                 QueueWindow window = reader.window;
                 if (window.start() != null && !window.hasNothingFrom(subscriber.from.at(reader.view.broker()))) {
@@ -149,6 +153,9 @@ final class SubscribedQueue {
                     ? new Rest(broker, next, reader.view.reader.queue().knownEntry())
                     : null;
             arrivals.add(name, broker, reader.latestArrival());
+            if (!isIdle) { // so that nothing is offered until the next reader is open
+                checks.add(1, broker.host().nanos());
+            }
         }
         if (!isIdle) { // its work was a new message, or a check
             long latest = reader.latestArrival();
@@ -199,12 +206,27 @@ final class SubscribedQueue {
 
     /** False if the subscribers get the message only from its entry. */
     boolean offer(Offer offer) {
+        return offer.broker().equals(announcedAt) && handOver(offer);
+    }
+
+    /** See {@link SubscribedQueues#offerFirst}. */
+    void offerFirst(Broker broker, Offer offer) {
+        if (isReadToEnd(broker) && !isBeforeAllSubscribers(broker, offer.storedAt())) {
+            boolean unused = handOver(offer);
+        }
+    }
+
+    /** Whether the queue needs no reader at a broker, because it has nothing for its subscribers. */
+    private synchronized boolean isReadToEnd(Broker broker) {
+        return searchAt(broker.name()) == null // first: a search that finds messages opens the reader before it ends
+                && !readers.containsKey(broker)
+                && checks.areNone()
+                && (searchedAt.contains(broker) || restAt(broker) != null || !hasResumedSubscriber());
+    }
+
+    private boolean handOver(Offer offer) {
         Iterator<Subscriber> all = subscribers.iterator();
-        if (offer.broker().equals(announcedAt)
-                && all.hasNext()
-                && all.next().listener instanceof Offer.Taker only
-                && !all.hasNext()
-                && only.takesOffers()) {
+        if (all.hasNext() && all.next().listener instanceof Offer.Taker only && !all.hasNext() && only.takesOffers()) {
             only.onOffer(offer);
             return true;
         }
@@ -290,8 +312,15 @@ final class SubscribedQueue {
         return Stages.all(searches.stream().map(Search::result).toList());
     }
 
-    private synchronized void setRunning(Search search, boolean isRunning) {
-        searches = isRunning ? Ordered.with(searches, search) : Ordered.without(searches, search);
+    private synchronized void beginSearch(Search search) {
+        searches = Ordered.with(searches, search);
+    }
+
+    private synchronized void endSearch(Search search, Broker broker) {
+        searches = Ordered.without(searches, search);
+        if (broker.answers() && !searchedAt.contains(broker)) {
+            searchedAt = Ordered.with(searchedAt, broker);
+        }
     }
 
     /** See {@link LightQueues.Interest#expiredFrom}. Needs no request of its own for most queues of a returning fleet. */
@@ -364,7 +393,7 @@ final class SubscribedQueue {
         }
         long generation = reader.offsetGeneration();
         Search search = new Search(broker.name(), reader, generation, new CompletableFuture<>());
-        setRunning(search, true);
+        beginSearch(search);
         signalChange();
         CompletionStage<Found> unused = reader.locateWithEntries(
                         earliestStart(broker, ArrivalListener.UNKNOWN), known, false)
@@ -386,7 +415,7 @@ final class SubscribedQueue {
                     } else if (!isValid || !found.isAtEnd()) {
                         check(broker); // after a failure, the reader repeats the search
                     }
-                    setRunning(search, false);
+                    endSearch(search, broker);
                     signalNothingNew();
                     if (fault == null) {
                         search.result.complete(found);

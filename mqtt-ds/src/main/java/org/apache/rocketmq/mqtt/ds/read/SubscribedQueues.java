@@ -295,10 +295,10 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
             }
         }
         long now = cluster.host().nanos();
-        joined.checks.subscribed(now);
         if (earlyArrivals.forgotten().stream().anyMatch(early -> early.isRecent() && subscriber.needs(early))) {
             joined.checks.add(1, now);
         }
+        joined.checks.subscribed(now);
         return joined;
     }
 
@@ -440,6 +440,25 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
             }
         }
         return awaited;
+    }
+
+    /** Whether a queue has subscribers, and no reader at a broker. */
+    public boolean lacksReader(QueueName name, Broker broker) {
+        SubscribedQueue queue = queues.get(name);
+        return queue != null && !queue.readers().containsKey(broker);
+    }
+
+    /** Whether the queues know of their entries in the feed, up to a log position. */
+    public boolean hasFeedPassed(Broker broker, long position) {
+        return feeds.at(broker).hasPassed(position);
+    }
+
+    /** Offers a stored message, if the queue is known to have no earlier one for its subscriber. */
+    public void offerFirst(QueueName name, Broker broker, Offer offer) {
+        SubscribedQueue queue = queues.get(name);
+        if (queue != null) {
+            queue.offerFirst(broker, offer);
+        }
     }
 
     /** See {@link ArrivalListener#onSend}. */

@@ -193,7 +193,8 @@ final class BurstWriter {
                 references.announce(entry, stored, number -> {
                     boolean isEarly = senders.isAvailableEarly(
                             messages.get(number).publication(), reference.mayHaveCopy() ? null : stored);
-                    return queue -> isEarly;
+                    return (queue, position, early) ->
+                            senders.announce(List.of(queue), stored, position, isEarly ? early : null);
                 });
                 messages.forEach(each -> each.publication().finish(null));
             } else {

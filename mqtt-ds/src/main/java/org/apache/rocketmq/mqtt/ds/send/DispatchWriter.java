@@ -35,6 +35,7 @@ import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Run;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceWriter.Item;
@@ -87,6 +88,11 @@ final class DispatchWriter implements ReferenceStore {
     @Override
     public Layout layout() {
         return senders.context().layout();
+    }
+
+    @Override
+    public boolean isReadHere(QueueName queue) {
+        return senders.arrivals().isReadHere(queue);
     }
 
     @Override
@@ -293,7 +299,14 @@ final class DispatchWriter implements ReferenceStore {
             Message message = step.entries().get(number).message();
             boolean isInMemory =
                     !mustBeRead && message.qos() != Qos.EXACTLY_ONCE && message.weight() <= Senders.MAX_IN_MEMORY;
-            return queue -> hasPosition && !announced.add(hashOf(step.run(), broker, queue)) && isInMemory;
+            return (queue, position, content) -> {
+                Run run = new Run(step.run(), hasPosition && announced.add(hashOf(step.run(), broker, queue)));
+                if (hasPosition && isInMemory) {
+                    senders.arrivals().onDispatched(queue, broker, position, content, run, stored.recipients());
+                } else {
+                    senders.announce(List.of(queue), stored, position, null);
+                }
+            };
         });
     }
 

@@ -9,7 +9,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.mqtt.common.internal.port.Offer;
 import org.apache.rocketmq.mqtt.common.internal.port.Offer.Place;
 import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -51,14 +50,9 @@ final class Offers {
         this.arrivals = arrivals;
     }
 
-    /**
-     * Other QoS must never come twice. Retained messages and receipts have steps that follow the entry. During a failure
-     * a session does not wait for the entry, and would send the message again.
-     */
+    /** During a failure a session does not wait for the entry, and would send the message again. */
     boolean suits(Message message, Broker broker) {
-        return message.qos() == Qos.AT_LEAST_ONCE
-                && !message.retain()
-                && message.properties().receipt() == null
+        return Offer.suits(message)
                 && message.weight() <= BurstSize.MOST_BYTES_OF_SMALL_MESSAGE
                 && settings.deliverFromMemory()
                 && !settings.awaitSlave()
@@ -87,7 +81,7 @@ final class Offers {
         places.put(new Instance(message), place);
         CompletionStage<?> unused = done.whenComplete((result, fault) -> complete(message, Place.NOWHERE));
         return arrivals.offer(
-                queues, new Offer(message, broker.name(), sinceNanos, hurry, place, this::areEntriesAdded));
+                queues, new Offer(message, broker.name(), sinceNanos, hurry, place, this::areEntriesAdded, -1));
     }
 
     /** The entry of a service's message needs the lease, and can wait behind one for another broker. */

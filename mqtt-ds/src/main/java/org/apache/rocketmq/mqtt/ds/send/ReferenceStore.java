@@ -101,6 +101,9 @@ public interface ReferenceStore {
      */
     CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues);
 
+    /** Whether this gateway has subscribers of a queue. */
+    boolean isReadHere(QueueName queue);
+
     /** Whether a gateway that lacks the messages in its memory has subscribers of a queue. */
     boolean isReadByPeer(QueueName queue);
 

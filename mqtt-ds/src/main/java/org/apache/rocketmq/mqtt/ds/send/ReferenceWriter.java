@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
-import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -50,6 +49,12 @@ record ReferenceWriter(Senders senders, RecentBursts recent, Meters.Counter refe
      * @param reference null for the copy of a single item
      */
     record Prepared(Outgoing outgoing, @Nullable Reference reference, List<Item> items) {}
+
+    /** Announces one item in one of its queues, with or without its content. */
+    @FunctionalInterface
+    interface Announcer {
+        void announce(QueueName queue, long position, Content content);
+    }
 
     static Reference referenceTo(String id, List<Item> items) {
         return new Reference(
@@ -109,8 +114,8 @@ record ReferenceWriter(Senders senders, RecentBursts recent, Meters.Counter refe
                 }));
     }
 
-    /** @param isInMemory for the number of an item, the queues whose subscribers get it without a read; asked once each */
-    void announce(Prepared entry, Stored stored, IntFunction<Predicate<QueueName>> isInMemory) {
+    /** @param announcers for the number of an item; asked once each */
+    void announce(Prepared entry, Stored stored, IntFunction<Announcer> announcers) {
         Reference reference = entry.reference;
         references.add(reference == null ? 0 : 1);
         boolean hasPosition = stored.position() != ArrivalListener.UNKNOWN;
@@ -120,15 +125,14 @@ record ReferenceWriter(Senders senders, RecentBursts recent, Meters.Counter refe
         for (int number = 0; number < entry.items.size(); number++) {
             Item item = entry.items.get(number);
             long position = hasPosition ? stored.position() + number : ArrivalListener.UNKNOWN;
-            Predicate<QueueName> hasContent = isInMemory.apply(number);
+            Announcer announcer = announcers.apply(number);
             senders.offers()
                     .stored(item.message, stored.broker(), position, reference == null ? Part.WHOLE.number() : number);
             for (QueueName queue : item.queues) {
                 Part part = reference == null
                         ? Part.WHOLE
                         : new Part(number, reference.countIn(queue.value()), entry.items.size());
-                Content content = hasContent.test(queue) ? new Content(item.message, Senders.OWN_STREAM, part) : null;
-                senders.arrivals().onStored(queue, stored.broker(), position, content, stored.recipients());
+                announcer.announce(queue, position, new Content(item.message, Senders.OWN_STREAM, part));
             }
         }
     }

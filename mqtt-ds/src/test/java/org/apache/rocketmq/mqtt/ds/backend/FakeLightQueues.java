@@ -234,6 +234,11 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
     }
 
     @Override
+    public boolean isReadHere(QueueName queue) {
+        return false;
+    }
+
+    @Override
     public boolean isReadByPeer(QueueName queue) {
         return hasPeer;
     }

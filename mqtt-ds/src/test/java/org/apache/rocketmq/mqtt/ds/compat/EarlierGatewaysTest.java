@@ -7,17 +7,24 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalNotice;
 import org.apache.rocketmq.mqtt.ds.peer.MessageNotices;
 import org.apache.rocketmq.mqtt.ds.peer.NoticeProtocol;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Run;
 import org.junit.jupiter.api.Test;
 
 final class EarlierGatewaysTest {
+    private static final QueueName QUEUE = new QueueName("%LMQ%a");
 
     private final InMemoryCluster cluster = new InMemoryCluster();
     private final InMemoryCluster.Member own = cluster.join("own");
@@ -64,6 +71,27 @@ final class EarlierGatewaysTest {
 
         assertThat(protocol.fromLink(Payload.of(request))).isEqualTo(notices);
         assertThat(protocol.fromLink(Payload.EMPTY).notices()).isEmpty();
+    }
+
+    @Test
+    void aGatewayThatKnowsNoRunsReadsTheFirstMessageOfEach() {
+        cluster.join("earlier", Feature.compatibleWith("2.0.0"))
+                .serve(Service.MESSAGES, (node, request) -> CompletableFuture.completedStage(request));
+
+        CompletionStage<MessageNotices> received = protocol.send(
+                        "earlier", new MessageNotices(1, List.of(notice(new Run(1, true)), notice(new Run(1, false)))))
+                .thenApply(protocol::fromLink);
+
+        assertThat(received)
+                .succeedsWithin(Duration.ofSeconds(20))
+                .usingRecursiveComparison()
+                .isEqualTo(new MessageNotices(1, List.of(new ArrivalNotice(QUEUE, "broker-a", 7), notice(null))));
+    }
+
+    private static ArrivalNotice notice(Run run) {
+        Message message =
+                new Message(new TopicName("a"), Payload.ofUtf8("m"), Qos.AT_LEAST_ONCE, true, new ClientId("d"), 5);
+        return new ArrivalNotice(QUEUE, "broker-a", 7, message, Part.WHOLE, false, run);
     }
 
     private CompletionStage<String> serviceOfANotice() {

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Run;
 import org.junit.jupiter.api.Test;
 
 final class MessageNoticesTest {
@@ -33,8 +34,10 @@ final class MessageNoticesTest {
                         new ArrivalNotice(QUEUE, "brökér", ArrivalListener.UNKNOWN),
                         new ArrivalNotice(OTHER, "brökér", 7, message),
                         new ArrivalNotice(QUEUE, "broker-b", 8, empty).inFeed(),
-                        new ArrivalNotice(QUEUE, "broker-b", 163, message, new Part(63, 64, 64), false),
-                        new ArrivalNotice(OTHER, "broker-b", 163, message, new Part(63, 1, 64), true)));
+                        new ArrivalNotice(
+                                QUEUE, "broker-b", 163, message, new Part(63, 64, 64), false, new Run(1, false)),
+                        new ArrivalNotice(
+                                OTHER, "broker-b", 163, message, new Part(63, 1, 64), true, new Run(1L << 40, true))));
 
         MessageNotices decoded = MessageNotices.decode(notices.encode());
 
@@ -46,7 +49,7 @@ final class MessageNoticesTest {
 
     @Test
     void keepsTheBytesOfItsFields() {
-        ArrivalNotice notice = new ArrivalNotice(new QueueName("%LMQ%a"), "é", 7, null, new Part(1, 2, 3), true);
+        ArrivalNotice notice = new ArrivalNotice(new QueueName("%LMQ%a"), "é", 7, null, new Part(1, 2, 3), true, null);
         assertThat(HexFormat.of()
                         .formatHex(
                                 new MessageNotices(5, List.of(notice)).encode().bytes()))

@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.port;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 
 /**
- * A message of QoS 1 that a session may send before its light queue has the entry. See ADR 019.
+ * A message of QoS 1 that a session may send before the gateway can read it from its light queue. See ADR 019.
  *
  * @param broker will probably store the entry
  * @param sinceNanos when the sender of the entry got the oldest of its messages that it has not announced yet
  * @param hurry tells that sender that a session waits for the entry; any thread
  * @param place completes before the entry is announced; never fails
  * @param isOnItsWay false while a failure holds the entry up, so that its place may never come; any thread
+ * @param storedAt log position of an entry that is stored already, and is the next of its queue; otherwise -1
  */
 public record Offer(
         Message message,
@@ -22,7 +25,25 @@ public record Offer(
         long sinceNanos,
         Runnable hurry,
         CompletionStage<Place> place,
-        BooleanSupplier isOnItsWay) {
+        BooleanSupplier isOnItsWay,
+        long storedAt) {
+    /** Other QoS must never come twice. Retained messages and receipts have steps that follow the entry. */
+    public static boolean suits(Message message) {
+        return message.qos() == Qos.AT_LEAST_ONCE
+                && !message.retain()
+                && message.properties().receipt() == null;
+    }
+
+    public static Offer ofStored(Message message, Place place, long nowNanos) {
+        return new Offer(
+                message,
+                place.broker,
+                nowNanos,
+                () -> {},
+                CompletableFuture.completedStage(place),
+                () -> true,
+                place.position);
+    }
 
     /**
      * Where the entry is.

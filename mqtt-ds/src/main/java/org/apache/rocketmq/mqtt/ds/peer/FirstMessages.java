@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.peer;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import org.apache.rocketmq.mqtt.common.internal.port.Offer;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Run;
+import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
+import org.apache.rocketmq.mqtt.ds.read.SubscribedQueues;
+
+/**
+ * Offers a service's stored message to a subscriber whose queue has no reader yet, as for most commands to a fleet.
+ * Otherwise it would wait until a new reader has found it at the broker. Thread-safe.
+ */
+final class FirstMessages {
+    private static final int MOST_SENDERS = 4_096;
+
+    private final SubscribedQueues queues;
+    private final MissedMessageSweep sweep;
+
+    /** The first log position that each has announced. Its later messages are all announced, and the feed has the earlier ones. */
+    private final Cache<Sender, Long> starts =
+            CacheBuilder.newBuilder().maximumSize(MOST_SENDERS).build();
+
+    private record Sender(long stream, long run, String broker) {}
+
+    FirstMessages(SubscribedQueues queues, MissedMessageSweep sweep) {
+        this.queues = queues;
+        this.sweep = sweep;
+    }
+
+    /** To be called before the message is announced. It must not overtake one of a former reader [MQTT-4.6.0-5]. */
+    void offer(QueueName queue, Broker broker, long position, Content content, Run run) {
+        if (!Offer.suits(content.message()) || !queues.lacksReader(queue, broker)) {
+            return;
+        }
+        Long start = starts.asMap().putIfAbsent(new Sender(content.stream(), run.id(), broker.name()), position);
+        if (start != null && queues.hasFeedPassed(broker, start) && !sweep.suspectsMessages()) {
+            Offer.Place place =
+                    new Offer.Place(broker.name(), position, content.part().number());
+            queues.offerFirst(
+                    queue,
+                    broker,
+                    Offer.ofStored(content.message(), place, broker.host().nanos()));
+        }
+    }
+}
