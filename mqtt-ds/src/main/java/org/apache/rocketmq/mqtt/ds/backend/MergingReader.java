@@ -449,8 +449,6 @@ final class MergingReader {
             if (pulled.message().getQueueOffset() >= at.starts[job][pulled.queue()]
                     && handler.needs(pulled.message())) {
                 handlers.add(handler);
-            } else if (!handlers.isEmpty() && EarlierRetained.concerns(jobs.get(job).terms, broker, pulled.message())) {
-                handlers.add(new EarlierRetained(handler));
             }
         }
         return handlers;
