@@ -18,7 +18,7 @@
     <subpackage name="http">
       <allow pkg="com.sun.net.httpserver"/>
     </subpackage>
-    <subpackage name="compare">
+    <subpackage name="wire">
       <allow class="jdk.net.ExtendedSocketOptions"/>
     </subpackage>
   </subpackage>

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
+import org.apache.rocketmq.mqtt.common.wire.PacketWriter;
 
 /** Encodes packets of clients, also invalid ones. */
 public final class Bytes {
@@ -91,16 +92,7 @@ public final class Bytes {
 
     /** Returns a packet with the correct remaining length. */
     public static byte[] frame(int firstByte, byte[]... parts) {
-        byte[] body = joined(parts);
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.write(firstByte);
-        int length = body.length;
-        do {
-            out.write(length >= 0x80 ? (length & 0x7F) | 0x80 : length);
-            length >>= 7;
-        } while (length > 0);
-        out.writeBytes(body);
-        return out.toByteArray();
+        return new PacketWriter().raw(joined(parts)).packet(firstByte);
     }
 
     public static byte[] text(String text) {

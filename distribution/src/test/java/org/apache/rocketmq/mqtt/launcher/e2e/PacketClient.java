@@ -11,11 +11,10 @@ import static org.apache.rocketmq.mqtt.common.wire.ServerPacket.PUBREL;
 import static org.apache.rocketmq.mqtt.common.wire.ServerPacket.SUBACK;
 
 import java.io.Closeable;
-import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetAddress;
-import java.net.Socket;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,20 +22,22 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.wire.ClientPackets;
+import org.apache.rocketmq.mqtt.common.wire.ClientSession;
+import org.apache.rocketmq.mqtt.common.wire.PacketSocket;
+import org.apache.rocketmq.mqtt.common.wire.PacketWriter;
+import org.apache.rocketmq.mqtt.common.wire.Publication;
 import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /** An MQTT client that reads one packet at a time, and only acknowledges when the test says so. For one thread. */
 final class PacketClient implements Closeable {
 
-    private static final int PATIENCE_MILLIS = 60_000;
     private static final int USER_AND_PASSWORD = 0xC0;
-    private static final int CLEAN_SESSION = 0x02;
-    private static final int WILL_OF_QOS_1 = 0x0C;
+    private static final ClientPackets MQTT_3 = new ClientPackets(false);
 
-    private final Socket socket;
-    private final OutputStream out;
-    private final DataInputStream in;
+    private final PacketSocket socket;
     private boolean isMqtt5;
 
     /**
@@ -48,37 +49,29 @@ final class PacketClient implements Closeable {
     record Packet(int type, int qos, int id, String text) {}
 
     PacketClient(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setTcpNoDelay(true);
-        socket.setSoTimeout(PATIENCE_MILLIS);
-        out = socket.getOutputStream();
-        in = new DataInputStream(socket.getInputStream());
+        socket = new PacketSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     }
 
     /** Connects with a persistent session. Returns the text of the CONNACK, as the next two methods do. */
     String resume(String clientId, String user, String password) throws IOException {
-        return connect(0, Bytes.text(clientId), Bytes.text(user), Bytes.text(password));
+        return connect(clientId, false, null, user, password);
     }
 
     /** Connects with a clean session. */
     String begin(String clientId, String user, String password) throws IOException {
-        return connect(CLEAN_SESSION, Bytes.text(clientId), Bytes.text(user), Bytes.text(password));
+        return connect(clientId, true, null, user, password);
     }
 
     /** Connects with a clean session and a will with QoS 1. */
     String beginWithWill(String clientId, String user, String password, String topic, String payload)
             throws IOException {
-        return connect(
-                CLEAN_SESSION | WILL_OF_QOS_1,
-                Bytes.text(clientId),
-                Bytes.text(topic),
-                Bytes.text(payload),
-                Bytes.text(user),
-                Bytes.text(password));
+        Publication will = new Publication(topic, 1, false, new PacketWriter(), Bytes.utf8(payload));
+        return connect(clientId, true, will, user, password);
     }
 
-    private String connect(int flags, byte[]... payload) throws IOException {
-        send(Bytes.connect("MQTT", 4, USER_AND_PASSWORD | flags, 0, payload));
+    private String connect(String clientId, boolean clean, @Nullable Publication will, String... login)
+            throws IOException {
+        send(MQTT_3.connect(clientId, clean, 0, new PacketWriter(), will, login));
         return receive().text;
     }
 
@@ -101,20 +94,21 @@ final class PacketClient implements Closeable {
 
     /** The properties of a packet of MQTT 5.0, with their length. */
     static byte[] properties(byte[]... parts) {
-        byte[] all = Bytes.joined(parts);
-        byte[] length =
-                all.length < 0x80 ? Bytes.bytes(all.length) : Bytes.bytes(0x80 | (all.length & 0x7F), all.length >> 7);
-        return Bytes.joined(length, all);
+        return new PacketWriter()
+                .properties(true, new PacketWriter().raw(Bytes.joined(parts)))
+                .bytes();
     }
 
     void send(byte[] packet) throws IOException {
-        out.write(packet);
-        out.flush();
+        socket.sendNow(packet);
     }
 
     /** Returns the next packet. */
     Packet receive() throws IOException {
-        ServerPacket packet = ServerPacket.read(in);
+        ServerPacket packet = socket.receive();
+        if (packet == null) {
+            throw new EOFException("the server has closed the connection");
+        }
         if (packet.type() == AUTH) {
             int unused = packet.reasonCode();
             return new Packet(AUTH, 0, 0, "AUTH" + readProperties(packet));
@@ -168,14 +162,10 @@ final class PacketClient implements Closeable {
 
     /** Sends what the server expects next after a PUBLISH, PUBREC or PUBREL. */
     void answer(Packet packet) throws IOException {
-        if (packet.type == PUBLISH && packet.qos == 1) {
-            send(Bytes.pubAck(packet.id));
-        } else if (packet.type == PUBLISH && packet.qos == 2) {
-            send(Bytes.pubRec(packet.id));
-        } else if (packet.type == PUBREC) {
-            send(Bytes.pubRel(packet.id));
-        } else if (packet.type == PUBREL) {
-            send(Bytes.pubComp(packet.id));
+        if (packet.type == PUBLISH && packet.qos > 0) {
+            send(ClientPackets.acknowledgement(ClientSession.answerTo(packet.qos), packet.id));
+        } else if (packet.type == PUBREC || packet.type == PUBREL) {
+            send(ClientPackets.acknowledgement(packet.type == PUBREC ? PUBREL : PUBCOMP, packet.id));
         }
     }
 
@@ -193,26 +183,31 @@ final class PacketClient implements Closeable {
 
     /** Returns the text of the SUBACK. */
     String subscribe(String filter, int qos) throws IOException {
-        send(Bytes.subscribe(1, filter, qos));
+        send(MQTT_3.subscribe(1, filter, qos));
         return receive().text;
     }
 
     /** Publishes at QoS 2 and returns when the server has the message. */
     void publish(String topic, String payload) throws IOException {
-        send(Bytes.publish(topic, payload, 2, 1));
-        receiveUntil("PUBCOMP"::equals);
+        publish(topic, payload, false);
     }
 
     /** Publishes a retained message with QoS 2. */
     void retain(String topic, String payload) throws IOException {
-        send(Bytes.frame(0x35, Bytes.text(topic), Bytes.number(1), Bytes.utf8(payload)));
+        publish(topic, payload, true);
+    }
+
+    private void publish(String topic, String payload, boolean retain) throws IOException {
+        send(MQTT_3.publish(new Publication(topic, 2, retain, new PacketWriter(), Bytes.utf8(payload)), 1, false));
         receiveUntil("PUBCOMP"::equals);
     }
 
     /** Sends DISCONNECT, and waits until the server has closed the connection. */
     void leave() throws IOException {
-        send(Bytes.disconnect());
-        in.transferTo(OutputStream.nullOutputStream());
+        send(ClientPackets.disconnect());
+        while (socket.receive() != null) {
+            // what the server had sent before it read the DISCONNECT
+        }
     }
 
     /** Closes the connection without DISCONNECT. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.wire.PacketWriter;
 
 /**
  * Checks what MQTT 5.0 adds to the rules for PUBLISH packets from a server: topic aliases, Receive Maximum, and no
@@ -49,7 +50,7 @@ final class ArrivalChecker {
      * @param rest the properties, which this reads, and the payload
      */
     void arrived(ByteBuf topic, int packetId, boolean dup, ByteBuf rest) {
-        int alias = PropertyReader.read(rest, PropertyReader.TOPIC_ALIAS, -1);
+        int alias = PropertyReader.read(rest, PacketWriter.TOPIC_ALIAS, -1);
         if (receiveMaximum == UNCHECKED) {
             return;
         }

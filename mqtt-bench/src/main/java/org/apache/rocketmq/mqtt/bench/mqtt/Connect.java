@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.mqtt;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
+import org.apache.rocketmq.mqtt.common.wire.ClientPackets;
+import org.apache.rocketmq.mqtt.common.wire.PacketWriter;
+import org.apache.rocketmq.mqtt.common.wire.Publication;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +22,9 @@ public record Connect(
         boolean clean,
         @Nullable Publish will,
         int receiveMaximum) {
+
+    /** How long a server must keep the sessions of clients of MQTT 5.0 that are not clean. */
+    private static final int SESSION_EXPIRY_SECONDS = 86_400;
 
     /** For MQTT 3.1.1. */
     public Connect(
@@ -54,8 +57,14 @@ public record Connect(
 
     /** The whole packet. */
     public byte[] bytes() {
-        ByteBuf out = Unpooled.buffer();
-        Frames.connect(out, this);
-        return ByteBufUtil.getBytes(out);
+        PacketWriter properties =
+                new PacketWriter().u8(PacketWriter.RECEIVE_MAXIMUM).u16(receiveMaximum);
+        properties.u8(PacketWriter.TOPIC_ALIAS_MAXIMUM).u16(ArrivalChecker.MAX_ALIASES);
+        properties.seconds(PacketWriter.SESSION_EXPIRY, clean ? 0 : SESSION_EXPIRY_SECONDS);
+        Publication last = will == null
+                ? null
+                : new Publication(will.topic(), will.qos(), will.retain(), new PacketWriter(), will.payload());
+        String[] login = user.isEmpty() ? new String[0] : new String[] {user, password};
+        return new ClientPackets(isMqtt5()).connect(clientId, clean, keepAliveSeconds, properties, last, login);
     }
 }

@@ -19,6 +19,10 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.wire.ClientPackets;
+import org.apache.rocketmq.mqtt.common.wire.ClientSession;
+import org.apache.rocketmq.mqtt.common.wire.PacketWriter;
+import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +51,7 @@ public final class Connection extends ByteToMessageDecoder {
         default void ended(boolean byServer, String reason) {}
     }
 
-    public static final int SUBACK = Frames.SUBACK;
+    public static final int SUBACK = ServerPacket.SUBACK;
 
     private static final String DISCONNECTED = "DISCONNECT with code ";
 
@@ -57,8 +61,6 @@ public final class Connection extends ByteToMessageDecoder {
     /** Codes of a DISCONNECT that name an error of the client: malformed packet, protocol error and so on. */
     private static final Set<Integer> CLIENT_ERRORS = Set.of(0x81, 0x82, 0x8F, 0x90, 0x93, 0x94, 0x95);
 
-    private static final int MOST_PACKET_IDS = 65_535;
-
     private final MqttServers servers;
     private final Connect connect;
     private final Listener events;
@@ -66,7 +68,7 @@ public final class Connection extends ByteToMessageDecoder {
     private volatile @Nullable ChannelHandlerContext context;
     private @Nullable MobileLink link;
     private String reason = "the server closed the connection";
-    private int sendMaximum = MOST_PACKET_IDS;
+    private int sendMaximum = ClientSession.MOST_PACKET_IDS;
     private boolean accepted;
     private boolean left;
     private boolean closing;
@@ -132,14 +134,14 @@ public final class Connection extends ByteToMessageDecoder {
         run(ctx -> {
             if (accepted && !left && !closing) {
                 pings.add(System.nanoTime());
-                write(Frames::ping);
+                write(ClientPackets.ping());
             }
         });
     }
 
     /** Subscribes. The SUBACK is a {@link Listener#packet}. */
     public void subscribe(int packetId, String filter, int qos) {
-        run(ctx -> write(out -> Frames.subscribe(out, connect.isMqtt5(), packetId, filter, qos)));
+        run(ctx -> write(new ClientPackets(connect.isMqtt5()).subscribe(packetId, filter, qos)));
     }
 
     public void stopReading() {
@@ -151,7 +153,7 @@ public final class Connection extends ByteToMessageDecoder {
         run(ctx -> {
             if (accepted && !left && !closing) {
                 left = true;
-                write(Frames::disconnect);
+                write(ClientPackets.disconnect());
                 ctx.flush();
             }
             if (waitMillis == 0) {
@@ -194,7 +196,7 @@ public final class Connection extends ByteToMessageDecoder {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
-        write(out -> Frames.connect(out, connect));
+        write(connect.bytes());
         Runnable expire = () -> {
             if (!accepted) {
                 timedOut = true;
@@ -226,13 +228,13 @@ public final class Connection extends ByteToMessageDecoder {
         if (over) {
             return;
         }
-        if (type == Frames.PINGRESP) {
+        if (type == ServerPacket.PINGRESP) {
             silent = false;
             Long asked = pings.poll();
             if (asked != null) {
                 events.answered(asked);
             }
-        } else if (accepted && type == Frames.DISCONNECT && connect.isMqtt5()) {
+        } else if (accepted && type == ServerPacket.DISCONNECT && connect.isMqtt5()) {
             int code = body.isReadable() ? body.readUnsignedByte() : 0;
             reason = DISCONNECTED + code;
             if (CLIENT_ERRORS.contains(code)) {
@@ -240,7 +242,7 @@ public final class Connection extends ByteToMessageDecoder {
             }
         } else if (accepted) {
             events.packet(this, type, flags, body);
-        } else if (type != Frames.CONNACK) {
+        } else if (type != ServerPacket.CONNACK) {
             events.violated("the first packet is of type " + type + " (expected: CONNACK) [MQTT-3.2.0-1]");
             close(ctx);
         } else if (body.getByte(1) != 0) {
@@ -252,7 +254,7 @@ public final class Connection extends ByteToMessageDecoder {
             int keepAliveSeconds = connect.keepAliveSeconds();
             if (connect.isMqtt5()) {
                 sendMaximum = PropertyReader.read(
-                        body.duplicate().skipBytes(2), PropertyReader.RECEIVE_MAXIMUM, MOST_PACKET_IDS);
+                        body.duplicate().skipBytes(2), PacketWriter.RECEIVE_MAXIMUM, ClientSession.MOST_PACKET_IDS);
                 keepAliveSeconds = PropertyReader.read(
                         body.duplicate().skipBytes(2), PropertyReader.SERVER_KEEP_ALIVE, keepAliveSeconds);
             }
@@ -279,6 +281,10 @@ public final class Connection extends ByteToMessageDecoder {
             };
             whileOpen(ctx, ctx.executor().scheduleAtFixedRate(next, period, period, TimeUnit.MILLISECONDS));
         }
+    }
+
+    private void write(byte[] packet) {
+        write(out -> out.writeBytes(packet));
     }
 
     /** On the event loop. All packets that one task of the loop writes are flushed together. */

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.apache.rocketmq.mqtt.common.wire.PacketWriter;
 
 /**
  * Replaces all but the beginning of a large packet by a checksum while it arrives, so that thousands of slow downloads need no
@@ -46,7 +47,10 @@ public final class LargePackets extends ByteToMessageDecoder {
         missingBytes -= count;
         if (missingBytes == 0) {
             ByteBuf packet = ctx.alloc().buffer();
-            Frames.header(packet, firstByte, KEPT_BYTES + Long.BYTES);
+            packet.writeBytes(new PacketWriter()
+                    .u8(firstByte)
+                    .variable(KEPT_BYTES + Long.BYTES)
+                    .bytes());
             out.add(packet.writeBytes(beginning).writeLong(checksum.getValue()));
         }
     }

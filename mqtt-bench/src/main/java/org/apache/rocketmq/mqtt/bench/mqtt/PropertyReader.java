@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.mqtt;
 
+import static org.apache.rocketmq.mqtt.common.wire.PacketWriter.MESSAGE_EXPIRY;
+import static org.apache.rocketmq.mqtt.common.wire.PacketWriter.RECEIVE_MAXIMUM;
+import static org.apache.rocketmq.mqtt.common.wire.PacketWriter.SESSION_EXPIRY;
+import static org.apache.rocketmq.mqtt.common.wire.PacketWriter.TOPIC_ALIAS;
+import static org.apache.rocketmq.mqtt.common.wire.PacketWriter.TOPIC_ALIAS_MAXIMUM;
+import static org.apache.rocketmq.mqtt.common.wire.PacketWriter.USER_PROPERTY;
+
 import io.netty.buffer.ByteBuf;
 
 /** Reads the properties of an MQTT 5.0 packet (section 2.2.2). Only numbers are of use here. */
 final class PropertyReader {
-    static final int MESSAGE_EXPIRY = 0x02;
-    static final int SESSION_EXPIRY = 0x11;
     static final int SERVER_KEEP_ALIVE = 0x13;
-    static final int RECEIVE_MAXIMUM = 0x21;
-    static final int TOPIC_ALIAS_MAXIMUM = 0x22;
-    static final int TOPIC_ALIAS = 0x23;
-    static final int USER_PROPERTY = 0x26;
 
     private PropertyReader() {}
 

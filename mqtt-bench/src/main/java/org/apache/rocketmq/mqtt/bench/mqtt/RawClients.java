@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,7 +120,9 @@ public final class RawClients {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             ByteBuf bytes = (ByteBuf) message;
-            if (!answered && bytes.readableBytes() >= 4 && bytes.getByte(bytes.readerIndex()) == Frames.CONNACK << 4) {
+            if (!answered
+                    && bytes.readableBytes() >= 4
+                    && bytes.getByte(bytes.readerIndex()) == ServerPacket.CONNACK << 4) {
                 count(bytes.getByte(bytes.readerIndex() + 3) == 0 ? "connack_accepted" : "connack_refused");
             }
             answered = true;

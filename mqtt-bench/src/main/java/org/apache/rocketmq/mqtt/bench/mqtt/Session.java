@@ -2,54 +2,35 @@
 package org.apache.rocketmq.mqtt.bench.mqtt;
 
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayDeque;
-import java.util.BitSet;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.wire.ClientPackets;
+import org.apache.rocketmq.mqtt.common.wire.ClientPackets.Filter;
+import org.apache.rocketmq.mqtt.common.wire.ClientSession;
+import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session state of an MQTT client (section 4.1): what it has sent and received and not finished. It outlives
- * connections. The event loop of the client owns it.
+ * The load program's side of a {@link ClientSession}: reads and writes its packets, subscribes again if the server has
+ * no session, and tells the listener. The event loop of the client owns it.
  */
 final class Session {
-    private static final int MOST_PACKET_IDS = 65_535;
-    private static final int FIRST_ERROR = 0x80;
 
     private final SessionClient.Listener events;
     private final Consumer<Consumer<ByteBuf>> connection;
     private final Consumer<Runnable> handling;
 
     // valid for session
-    /** PUBLISH was sent, neither PUBACK nor PUBREC arrived; in the order they were first sent. */
-    private final Map<Integer, Publish> unacknowledged = new LinkedHashMap<>();
-
-    /** PUBREL was sent, no PUBCOMP arrived; in the order of the PUBRECs. */
-    private final Map<Integer, Publish> unreleased = new LinkedHashMap<>();
-
-    /** Packet ids of messages from the server, from the PUBLISH of QoS 2 to its PUBREL. */
-    private final BitSet received = new BitSet();
+    /** The subject of a request is a {@link Publish}, or the {@link Filter} of a SUBSCRIBE. */
+    private final ClientSession<Object> state = new ClientSession<>(false, this::send);
 
     private final Map<String, Integer> subscriptions = new LinkedHashMap<>();
     private final Map<String, Integer> ungranted = new LinkedHashMap<>();
-    private int lastPacketId;
 
     // valid for connection
-    private final Map<Integer, String> subscribing = new HashMap<>();
-
-    /** Packet ids of messages that the server counts in its Receive Maximum. */
-    private final Set<Integer> sent = new HashSet<>();
-
-    /** Sends the messages for which the server has no room yet. */
-    private final Queue<Runnable> held = new ArrayDeque<>();
-
-    private int sendMaximum = MOST_PACKET_IDS;
-
+    private int subscribing;
     /** Null with MQTT 3.1.1. */
     private @Nullable ArrivalChecker arrivals;
 
@@ -68,22 +49,20 @@ final class Session {
      * CONNACK 0 has arrived: sends what is unfinished again, PUBREL and PUBLISH each in their order [MQTT-4.4.0-1,
      * MQTT-4.6.0-1].
      *
-     * @param newSendMaximum how many messages of QoS 1 and 2 the server accepts before it acknowledges one
+     * @param sendMaximum how many messages of QoS 1 and 2 the server accepts before it acknowledges one
      * @param newArrivals null if the connection is one of MQTT 3.1.1
      */
-    void resume(boolean present, int newSendMaximum, @Nullable ArrivalChecker newArrivals) {
-        sendMaximum = newSendMaximum;
+    void resume(boolean present, int sendMaximum, @Nullable ArrivalChecker newArrivals) {
         arrivals = newArrivals;
-        sent.clear();
-        held.clear();
+        state.resume(present, sendMaximum);
         if (!present) {
-            received.clear();
             ungranted.putAll(subscriptions);
         }
-        subscribing.clear();
+        state.forget(ServerPacket.SUBACK);
+        subscribing = 0;
         ungranted.forEach(this::sendSubscribe);
-        unreleased.keySet().forEach(id -> acknowledge(Frames.PUBREL, id));
-        unacknowledged.forEach((id, message) -> send(id, message, present));
+        state.repeat(answer -> answer == ServerPacket.PUBCOMP);
+        state.repeat(answer -> answer == ServerPacket.PUBACK || answer == ServerPacket.PUBREC);
     }
 
     /** Sent with the next connection if there is none. */
@@ -102,34 +81,32 @@ final class Session {
     }
 
     private void sendSubscribe(String filter, int qos) {
-        int id = nextPacketId();
-        subscribing.put(id, filter);
-        connection.accept(out -> Frames.subscribe(out, isMqtt5(), id, filter, qos));
+        subscribing++;
+        state.request(new Filter(filter, qos), ServerPacket.SUBACK);
     }
 
     /** Messages that the server has not acknowledged completely. */
     int inFlight() {
-        return unacknowledged.size() + unreleased.size();
+        return state.unfinished() - subscribing;
     }
 
     /** Only while connected, and while fewer than 65,535 messages are in flight. */
     void publish(Publish message) {
         if (message.qos() == 0) {
-            connection.accept(out -> Frames.publish(out, isMqtt5(), message, 0, false));
+            send(message, 0, 0, false);
             events.acknowledged(message);
         } else {
-            int id = nextPacketId();
-            unacknowledged.put(id, message);
-            send(id, message, false);
+            state.request(message, ClientSession.answerTo(message.qos()));
         }
     }
 
-    private void send(int id, Publish message, boolean dup) {
-        if (sent.size() < sendMaximum) { // [MQTT5-3.3.4-7]
-            sent.add(id);
-            connection.accept(out -> Frames.publish(out, isMqtt5(), message, id, dup));
+    private void send(Object subject, int id, int answer, boolean dup) {
+        if (answer == ServerPacket.PUBCOMP) {
+            acknowledge(ServerPacket.PUBREL, id);
+        } else if (subject instanceof Filter filter) {
+            connection.accept(out -> out.writeBytes(new ClientPackets(isMqtt5()).subscribe(id, 0, List.of(filter))));
         } else {
-            held.add(() -> send(id, message, dup));
+            connection.accept(out -> Frames.publish(out, isMqtt5(), (Publish) subject, id, dup));
         }
     }
 
@@ -147,26 +124,19 @@ final class Session {
     /** Any packet after CONNACK except PINGRESP. */
     void packet(int type, int flags, ByteBuf body) {
         switch (type) {
-            case Frames.PUBLISH -> published(flags, body);
-            case Frames.PUBACK -> puback(body.readUnsignedShort(), reasonCode(body));
-            case Frames.PUBREC -> pubrec(body.readUnsignedShort(), reasonCode(body));
-            case Frames.PUBCOMP -> pubcomp(body.readUnsignedShort());
-            case Frames.SUBACK -> suback(body.readUnsignedShort(), body);
-            case Frames.PUBREL -> {
+            case ServerPacket.PUBLISH -> published(flags, body);
+            case ServerPacket.PUBACK, ServerPacket.PUBREC, ServerPacket.PUBCOMP ->
+                answered(type, body.readUnsignedShort(), body);
+            case ServerPacket.SUBACK -> suback(body.readUnsignedShort(), body);
+            case ServerPacket.PUBREL -> {
                 int id = body.readUnsignedShort();
-                if (received.get(id)) {
-                    received.clear(id);
+                if (state.release(id)) {
                     events.completed(id);
                 }
-                acknowledge(Frames.PUBCOMP, id);
+                acknowledge(ServerPacket.PUBCOMP, id);
             }
             default -> events.violated("packet of type " + type + " from a server");
         }
-    }
-
-    /** MQTT 3.1.1 has none, and 5.0 may leave out the code of success. */
-    private static int reasonCode(ByteBuf body) {
-        return body.isReadable() ? body.readUnsignedByte() : 0;
     }
 
     private void published(int flags, ByteBuf body) {
@@ -180,7 +150,7 @@ final class Session {
         if (qos == 0 && dup) {
             events.violated("DUP at QoS 0 [MQTT-3.3.1-2]");
         }
-        if (qos == 2 && received.get(id)) {
+        if (!state.receive(qos, id)) {
             if (!dup) {
                 events.violated("packet id " + id + " of an unreleased message used for another [MQTT-2.3.1-4]");
             }
@@ -191,54 +161,32 @@ final class Session {
         if (qos == 1) {
             handling.accept(() -> {
                 events.completed(id);
-                acknowledge(Frames.PUBACK, id);
+                acknowledge(ServerPacket.PUBACK, id);
             });
         } else if (qos == 2) {
-            received.set(id);
-            handling.accept(() -> acknowledge(Frames.PUBREC, id));
+            handling.accept(() -> acknowledge(ServerPacket.PUBREC, id));
         }
     }
 
-    private void puback(int id, int code) {
-        Publish message = unacknowledged.get(id);
-        if (message == null || message.qos() != 1) {
-            events.violated("PUBACK of packet id " + id + ", which is not in use at QoS 1");
-        } else {
-            unacknowledged.remove(id);
-            complete(id, message, code);
-        }
-    }
-
-    private void pubrec(int id, int code) {
-        Publish message = unacknowledged.get(id);
-        if (message != null && message.qos() == 2) {
-            unacknowledged.remove(id);
-            if (code >= FIRST_ERROR) { // no PUBREL follows [MQTT5-4.3.3-4]
-                complete(id, message, code);
-                return;
+    private void answered(int type, int id, ByteBuf rest) {
+        // MQTT 3.1.1 has no code, 5.0 may leave out that of success, and a PUBCOMP refuses nothing.
+        int code = type != ServerPacket.PUBCOMP && rest.isReadable() ? rest.readUnsignedByte() : 0;
+        if (state.awaiting(type, id) instanceof Publish message) {
+            if (state.finish(id, code)) {
+                complete(message, code);
             }
-            unreleased.put(id, message);
-        } else if (!unreleased.containsKey(id)) {
-            events.violated("PUBREC of packet id " + id + ", which is not in use at QoS 2");
+            return;
         }
-        acknowledge(Frames.PUBREL, id);
-    }
-
-    private void pubcomp(int id) {
-        Publish message = unreleased.remove(id);
-        if (message == null) {
-            events.violated("PUBCOMP of packet id " + id + ", which waits for none");
-        } else {
-            complete(id, message, 0);
+        if (type != ServerPacket.PUBREC || state.awaiting(ServerPacket.PUBCOMP, id) == null) {
+            events.violated(ServerPacket.name(type) + " of packet id " + id + ", which waits for none");
+        }
+        if (type == ServerPacket.PUBREC) {
+            acknowledge(ServerPacket.PUBREL, id);
         }
     }
 
-    /** The packet id is free, and the server has room for another message. */
-    private void complete(int id, Publish message, int code) {
-        if (sent.remove(id) && !held.isEmpty()) {
-            held.remove().run();
-        }
-        if (code < FIRST_ERROR) {
+    private void complete(Publish message, int code) {
+        if (code < ClientSession.FIRST_ERROR) {
             events.acknowledged(message);
         } else {
             events.withdrawn(message, "refused with code " + code);
@@ -246,31 +194,25 @@ final class Session {
     }
 
     private void suback(int id, ByteBuf codes) {
-        String filter = subscribing.remove(id);
+        Filter filter = (Filter) state.awaiting(ServerPacket.SUBACK, id);
+        if (filter != null && state.finish(id, 0)) {
+            subscribing--;
+        }
         if (isMqtt5()) {
             PropertyReader.skip(codes);
         }
         if (filter == null || codes.readableBytes() != 1) {
             events.violated("SUBACK of packet id " + id + " does not fit a SUBSCRIBE [MQTT-3.8.4-2, MQTT-3.8.4-5]");
         } else {
-            ungranted.remove(filter);
-            events.subscribed(filter, codes.readUnsignedByte());
+            ungranted.remove(filter.filter());
+            events.subscribed(filter.filter(), codes.readUnsignedByte());
         }
     }
 
     private void acknowledge(int type, int id) {
-        if (arrivals != null && (type == Frames.PUBACK || type == Frames.PUBCOMP)) {
+        if (arrivals != null && (type == ServerPacket.PUBACK || type == ServerPacket.PUBCOMP)) {
             arrivals.acknowledged(id);
         }
-        connection.accept(out -> Frames.acknowledge(out, type, id));
-    }
-
-    private int nextPacketId() {
-        do {
-            lastPacketId = lastPacketId % MOST_PACKET_IDS + 1;
-        } while (unacknowledged.containsKey(lastPacketId)
-                || unreleased.containsKey(lastPacketId)
-                || subscribing.containsKey(lastPacketId));
-        return lastPacketId;
+        connection.accept(out -> out.writeBytes(ClientPackets.acknowledgement(type, id)));
     }
 }

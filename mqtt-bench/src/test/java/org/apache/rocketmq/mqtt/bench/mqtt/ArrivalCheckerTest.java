@@ -10,6 +10,7 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.wire.PacketWriter;
 import org.junit.jupiter.api.Test;
 
 class ArrivalCheckerTest {
@@ -92,9 +93,9 @@ class ArrivalCheckerTest {
     void readsEveryTypeOfProperty() {
         String all = "0101" + "0200000005" + "03000161" + "0bff7f" + "2600016100026263" + "210007" + "1f0000";
         ByteBuf in = Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump("1c" + all + "ee"));
-        assertThat(PropertyReader.read(in.duplicate(), PropertyReader.RECEIVE_MAXIMUM, 1))
+        assertThat(PropertyReader.read(in.duplicate(), PacketWriter.RECEIVE_MAXIMUM, 1))
                 .isEqualTo(7);
-        assertThat(PropertyReader.read(in, PropertyReader.TOPIC_ALIAS, -1)).isEqualTo(-1);
+        assertThat(PropertyReader.read(in, PacketWriter.TOPIC_ALIAS, -1)).isEqualTo(-1);
         assertThat(in.readUnsignedByte()).isEqualTo((short) 0xEE);
     }
 

@@ -8,6 +8,8 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.wire.ClientPackets;
+import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.junit.jupiter.api.Test;
 
 final class MobileLinkTest {
@@ -49,7 +51,7 @@ final class MobileLinkTest {
     @Test
     void shortenedPacketShowsAChangedByteAndLeavesTheNextPacketAlone() {
         ByteBuf bytes = packet();
-        Frames.acknowledge(bytes, Frames.PUBACK, 5);
+        bytes.writeBytes(ClientPackets.acknowledgement(ServerPacket.PUBACK, 5));
         while (bytes.isReadable()) {
             channel.writeInbound(bytes.readRetainedSlice(Math.min(3, bytes.readableBytes())));
         }

@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.wire.ClientPackets;
+import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.junit.jupiter.api.Test;
 
 class SessionTest {
@@ -67,16 +69,16 @@ class SessionTest {
     }
 
     private static String describe(int type, int flags, ByteBuf body) {
-        if (type == Frames.PUBLISH) {
+        if (type == ServerPacket.PUBLISH) {
             body.skipBytes(body.readUnsignedShort());
             return "publish-" + body.readUnsignedShort() + ((flags & Frames.DUP) != 0 ? ":dup" : "");
         }
         int id = body.readUnsignedShort();
         return switch (type) {
-            case Frames.PUBACK -> "puback-" + id;
-            case Frames.PUBREC -> "pubrec-" + id;
-            case Frames.PUBREL -> "pubrel-" + id;
-            case Frames.PUBCOMP -> "pubcomp-" + id;
+            case ServerPacket.PUBACK -> "puback-" + id;
+            case ServerPacket.PUBREC -> "pubrec-" + id;
+            case ServerPacket.PUBREL -> "pubrel-" + id;
+            case ServerPacket.PUBCOMP -> "pubcomp-" + id;
             default -> "subscribe-" + body.readCharSequence(body.readUnsignedShort(), StandardCharsets.UTF_8);
         };
     }
@@ -105,7 +107,7 @@ class SessionTest {
     private void arrive(int qos, int id, long sequence, boolean dup) {
         ByteBuf frame = Unpooled.buffer();
         Frames.publish(frame, false, message(qos, sequence), id, dup);
-        session.packet(Frames.PUBLISH, frame.getByte(0) & 0xF, frame.skipBytes(2));
+        session.packet(ServerPacket.PUBLISH, frame.getByte(0) & 0xF, frame.skipBytes(2));
     }
 
     @Test
@@ -114,7 +116,7 @@ class SessionTest {
         publish(2, 1);
         publish(1, 2);
         publish(2, 3);
-        arrive(Frames.PUBACK, 1);
+        arrive(ServerPacket.PUBACK, 1);
         written.clear();
         resume(true);
         assertThat(written).containsExactly("publish-2:dup", "publish-3:dup", "publish-4:dup");
@@ -134,13 +136,13 @@ class SessionTest {
     void sendsPubRelAgainAfterPubRec() {
         publish(2, 0);
         publish(2, 1);
-        arrive(Frames.PUBREC, 1);
+        arrive(ServerPacket.PUBREC, 1);
         written.clear();
         resume(true);
         assertThat(written).containsExactly("pubrel-1", "publish-2:dup");
-        arrive(Frames.PUBCOMP, 1);
-        arrive(Frames.PUBREC, 2);
-        arrive(Frames.PUBCOMP, 2);
+        arrive(ServerPacket.PUBCOMP, 1);
+        arrive(ServerPacket.PUBREC, 2);
+        arrive(ServerPacket.PUBCOMP, 2);
         assertThat(reported).containsExactly("acknowledged-0", "acknowledged-1");
         assertThat(session.inFlight()).isZero();
     }
@@ -148,8 +150,8 @@ class SessionTest {
     @Test
     void answersASecondPubRec() {
         publish(2, 0);
-        arrive(Frames.PUBREC, 1);
-        arrive(Frames.PUBREC, 1);
+        arrive(ServerPacket.PUBREC, 1);
+        arrive(ServerPacket.PUBREC, 1);
         assertThat(written).containsExactly("publish-1", "pubrel-1", "pubrel-1");
         assertThat(reported).isEmpty();
     }
@@ -159,8 +161,8 @@ class SessionTest {
         arrive(2, 9, 0, false);
         resume(true);
         arrive(2, 9, 0, true);
-        arrive(Frames.PUBREL, 9);
-        arrive(Frames.PUBREL, 9);
+        arrive(ServerPacket.PUBREL, 9);
+        arrive(ServerPacket.PUBREL, 9);
         assertThat(reported).containsExactly("received-0@2");
         assertThat(written).containsExactly("pubrec-9", "pubrec-9", "pubcomp-9", "pubcomp-9");
     }
@@ -170,8 +172,8 @@ class SessionTest {
         arrive(1, 4, 0, false);
         arrive(2, 9, 1, false);
         assertThat(completed).containsExactly(4);
-        arrive(Frames.PUBREL, 9);
-        arrive(Frames.PUBREL, 9);
+        arrive(ServerPacket.PUBREL, 9);
+        arrive(ServerPacket.PUBREL, 9);
         assertThat(completed).containsExactly(4, 9);
     }
 
@@ -191,7 +193,7 @@ class SessionTest {
     @Test
     void reportsAMessageAgainAfterItsPubRel() {
         arrive(2, 9, 0, false);
-        arrive(Frames.PUBREL, 9);
+        arrive(ServerPacket.PUBREL, 9);
         arrive(2, 9, 0, true);
         assertThat(reported).containsExactly("received-0@2", "received-0@2:dup");
     }
@@ -222,10 +224,10 @@ class SessionTest {
     @Test
     void reportsAcknowledgementsThatFitNoMessage() {
         publish(2, 0);
-        arrive(Frames.PUBACK, 1);
-        arrive(Frames.PUBCOMP, 1);
-        arrive(Frames.PUBACK, 77);
-        arrive(Frames.PUBREC, 78);
+        arrive(ServerPacket.PUBACK, 1);
+        arrive(ServerPacket.PUBCOMP, 1);
+        arrive(ServerPacket.PUBACK, 77);
+        arrive(ServerPacket.PUBREC, 78);
         assertThat(reported).containsExactly("violated", "violated", "violated", "violated");
     }
 
@@ -233,7 +235,7 @@ class SessionTest {
     void subscribesAgainOnlyIfTheServerHasNoSubscription() {
         session.subscribe("a", 1, false);
         resume(false);
-        session.packet(Frames.SUBACK, 0, Unpooled.buffer().writeShort(1).writeByte(1));
+        session.packet(ServerPacket.SUBACK, 0, Unpooled.buffer().writeShort(1).writeByte(1));
         session.subscribe("b", 2, true);
         written.clear();
         resume(true);
@@ -247,10 +249,10 @@ class SessionTest {
     @Test
     void doesNotReuseAPacketIdInFlight() {
         publish(2, 0);
-        arrive(Frames.PUBREC, 1);
+        arrive(ServerPacket.PUBREC, 1);
         for (int i = 2; i <= 65_535; i++) {
             publish(1, i);
-            arrive(Frames.PUBACK, i);
+            arrive(ServerPacket.PUBACK, i);
         }
         written.clear();
         publish(1, 1);
@@ -264,15 +266,15 @@ class SessionTest {
         publish(1, 1);
         publish(1, 2);
         publish(1, 3);
-        arrive(Frames.PUBREC, 1);
+        arrive(ServerPacket.PUBREC, 1);
         assertThat(written).containsExactly("publish-1", "publish-2", "pubrel-1");
-        arrive(Frames.PUBCOMP, 1);
-        arrive(Frames.PUBACK, 2);
+        arrive(ServerPacket.PUBCOMP, 1);
+        arrive(ServerPacket.PUBACK, 2);
         assertThat(written).endsWith("pubrel-1", "publish-3", "publish-4");
         written.clear();
         resumeMqtt5(true, 1);
         assertThat(written).containsExactly("publish-3:dup");
-        arrive(Frames.PUBACK, 3);
+        arrive(ServerPacket.PUBACK, 3);
         assertThat(written).containsExactly("publish-3:dup", "publish-4:dup");
     }
 
@@ -282,8 +284,8 @@ class SessionTest {
         publish(1, 0);
         publish(2, 1);
         publish(2, 2);
-        session.packet(Frames.PUBACK, 0, Unpooled.buffer().writeShort(1).writeByte(0x97));
-        session.packet(Frames.PUBREC, 0, Unpooled.buffer().writeShort(2).writeByte(0x87));
+        session.packet(ServerPacket.PUBACK, 0, Unpooled.buffer().writeShort(1).writeByte(0x97));
+        session.packet(ServerPacket.PUBREC, 0, Unpooled.buffer().writeShort(2).writeByte(0x87));
         assertThat(reported)
                 .containsExactly("withdrawn-0: refused with code 151", "withdrawn-1: refused with code 135");
         assertThat(written).containsExactly("publish-1", "publish-2", "publish-3");
@@ -294,7 +296,7 @@ class SessionTest {
     void countsAMessageWithoutSubscribersAsStored() {
         resumeMqtt5(false, 9);
         publish(1, 0);
-        session.packet(Frames.PUBACK, 0, Unpooled.buffer().writeShort(1).writeByte(0x10));
+        session.packet(ServerPacket.PUBACK, 0, Unpooled.buffer().writeShort(1).writeByte(0x10));
         assertThat(reported).containsExactly("acknowledged-0");
     }
 
@@ -303,13 +305,13 @@ class SessionTest {
         resume(false);
         publish(2, 0);
         publish(2, 1);
-        arrive(Frames.PUBREC, 1);
+        arrive(ServerPacket.PUBREC, 1);
         arrive(2, 9, 5, false);
         written.clear();
         resumeMqtt5(true, 9);
         assertThat(written).containsExactly("pubrel-1", "publish-2:dup");
-        session.packet(Frames.PUBLISH, 0xC, mqtt5Publish(9, 5));
-        arrive(Frames.PUBREL, 9);
+        session.packet(ServerPacket.PUBLISH, 0xC, mqtt5Publish(9, 5));
+        arrive(ServerPacket.PUBREL, 9);
         resume(true);
         arrive(2, 9, 6, false);
         assertThat(reported).containsExactly("received-5@2", "received-6@2");
@@ -326,7 +328,9 @@ class SessionTest {
         session.subscribe("a", 1, false);
         resumeMqtt5(false, 9);
         session.packet(
-                Frames.SUBACK, 0, Unpooled.buffer().writeShort(1).writeByte(0).writeByte(0x87));
+                ServerPacket.SUBACK,
+                0,
+                Unpooled.buffer().writeShort(1).writeByte(0).writeByte(0x87));
         assertThat(reported).containsExactly("subscribed-a:135");
     }
 
@@ -341,7 +345,7 @@ class SessionTest {
         ByteBuf out = Unpooled.buffer();
         Frames.publish(out, true, new Publish("a", 1, false, will.stamp(), 0), 7, false);
         assertThat(ByteBufUtil.hexDump(out)).isEqualTo("3206" + "000161" + "0007" + "00");
-        Frames.subscribe(out.clear(), true, 7, "a", 1);
+        out.clear().writeBytes(new ClientPackets(true).subscribe(7, "a", 1));
         assertThat(ByteBufUtil.hexDump(out)).isEqualTo("8207" + "0007" + "00" + "000161" + "01");
     }
 

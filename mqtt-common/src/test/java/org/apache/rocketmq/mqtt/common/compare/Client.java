@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.compare.Action.Option;
 import org.apache.rocketmq.mqtt.common.compare.Action.Verb;
 import org.apache.rocketmq.mqtt.common.compare.Connection.Request;
+import org.apache.rocketmq.mqtt.common.wire.ClientPackets;
+import org.apache.rocketmq.mqtt.common.wire.ClientSession;
 import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.jspecify.annotations.Nullable;
 
@@ -105,11 +107,11 @@ final class Client {
         usesAliases = connect.has(Option.ALIASES);
         connected = true;
         missedPackets = last;
-        opened.link.send(PacketWriter.connect(names, name, connect, newWill));
+        opened.link.send(ActionPackets.connect(names, name, connect, newWill));
         unreleased.forEach((packetId, message) -> { // [MQTT-4.4.0-1]
             String topic = names.toServer(message.action().topic());
             opened.expect(packetId, new Request(ServerPacket.PUBREC, message.label(), 0, true, false));
-            opened.link.send(PacketWriter.publish(names, message, topic, 0, packetId, true));
+            opened.link.send(ActionPackets.publish(names, message, topic, 0, packetId, true));
         });
         if (!last) {
             unreleased.clear();
@@ -123,13 +125,13 @@ final class Client {
     void publish(Message message, boolean followed, boolean last) {
         int qos = message.action().qos();
         boolean released = qos == 2 && followed && corrections.make(KnownDifference.QOS2_AT_PUBLISH);
-        int answer = qos == 1 ? ServerPacket.PUBACK : ServerPacket.PUBREC;
+        int answer = ClientSession.answerTo(qos);
         int packetId = qos == 0 ? 0 : request(answer, message.label(), false, released);
         String topic = names.toServer(message.action().topic());
         int alias = usesAliases ? connection().alias(topic) : 0;
-        send(PacketWriter.publish(names, message, alias > 0 ? "" : topic, Math.abs(alias), packetId, false));
+        send(ActionPackets.publish(names, message, alias > 0 ? "" : topic, Math.abs(alias), packetId, false));
         if (released) {
-            send(PacketWriter.acknowledgement(ServerPacket.PUBREL, packetId));
+            send(ClientPackets.acknowledgement(ServerPacket.PUBREL, packetId));
         } else if (qos == 2 && last) {
             unreleased.put(packetId, message);
         }
@@ -150,14 +152,14 @@ final class Client {
                             .anyMatch(option -> old.has(option) != filter.has(option));
             if (otherOptions && corrections.make(KnownDifference.RESUBSCRIBE_OPTIONS)) {
                 int packetId = request(ServerPacket.UNSUBACK, label, true, false);
-                send(PacketWriter.unsubscribe(names, mqtt5, packetId, List.of(filter)));
+                send(ActionPackets.unsubscribe(names, mqtt5, packetId, List.of(filter)));
                 // Retain Handling 1 sends nothing for an existing subscription [MQTT5-3.3.1-10]
                 sent.add(filter.with(Option.RETAIN_HANDLING, filter.has(Option.RETAIN_HANDLING) ? 2 : 0));
             } else {
                 sent.add(filter);
             }
         }
-        send(PacketWriter.subscribe(names, mqtt5, request(ServerPacket.SUBACK, label, false, false), sent));
+        send(ActionPackets.subscribe(names, mqtt5, request(ServerPacket.SUBACK, label, false, false), sent));
     }
 
     private static Action inEffect(Action filter) {
@@ -178,7 +180,7 @@ final class Client {
 
     void unsubscribe(String label, List<Action> packet) {
         packet.forEach(filter -> inbox.backlog.filterChanged(filter, filters.remove(filter.topic()) != null));
-        send(PacketWriter.unsubscribe(names, mqtt5, request(ServerPacket.UNSUBACK, label, false, false), packet));
+        send(ActionPackets.unsubscribe(names, mqtt5, request(ServerPacket.UNSUBACK, label, false, false), packet));
     }
 
     void stall() {
@@ -190,7 +192,7 @@ final class Client {
     void end(Action end, boolean busy) {
         boolean orderly = end.verb() == Verb.DISCONNECT;
         if (orderly) {
-            send(PacketWriter.disconnect(end));
+            send(ActionPackets.disconnect(end));
         }
         boolean publishesWill = will != null && (!orderly || end.has(Option.WITH_WILL));
         missedPackets |= busy || publishesWill || end.verb() == Verb.RESET;

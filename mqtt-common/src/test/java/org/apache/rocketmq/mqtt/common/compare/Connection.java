@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.wire.ClientPackets;
+import org.apache.rocketmq.mqtt.common.wire.PacketSocket;
 import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 
 /** One connection of a client: its open requests, and the events that it has received. Its run's thread owns it. */
@@ -35,7 +37,7 @@ final class Connection {
     }
 
     final String name;
-    final Link link;
+    final PacketSocket link;
     final List<Event> events = new ArrayList<>();
 
     private final boolean mqtt5;
@@ -50,7 +52,8 @@ final class Connection {
     private int pings;
     private int probes;
 
-    Connection(String name, boolean mqtt5, Function<Runnable, Link> opener, Inbox inbox, Corrections corrections) {
+    Connection(
+            String name, boolean mqtt5, Function<Runnable, PacketSocket> opener, Inbox inbox, Corrections corrections) {
         this.name = name;
         this.mqtt5 = mqtt5;
         this.inbox = inbox;
@@ -82,14 +85,14 @@ final class Connection {
 
     void ping() {
         pings++;
-        link.send(PacketWriter.ping());
+        link.send(ClientPackets.ping());
         link.flush();
     }
 
     /** Sends a PUBREL without a message. Unlike a PINGREQ, which a front may answer, only the session answers it. */
     void probe() {
         probes++;
-        link.send(PacketWriter.acknowledgement(ServerPacket.PUBREL, PROBE_ID));
+        link.send(ClientPackets.acknowledgement(ServerPacket.PUBREL, PROBE_ID));
         link.flush();
     }
 
@@ -162,7 +165,7 @@ final class Connection {
         events.add(Event.unordered("CONNACK", "", "session-present=" + packet.u8() + " code=" + packet.u8()));
         if (mqtt5) { // the other properties are limits, which each server chooses
             List<String> offered = packet.properties().getOrDefault(TOPIC_ALIAS_MAXIMUM, List.of("0"));
-            maxAliases = Math.min(PacketWriter.ALIASES, Integer.parseInt(offered.get(0)));
+            maxAliases = Math.min(ActionPackets.ALIASES, Integer.parseInt(offered.get(0)));
         }
     }
 
@@ -184,7 +187,7 @@ final class Connection {
                     packetId,
                     new Request(ServerPacket.PUBCOMP, request.subject(), request.number(), request.quiet(), true));
             if (!request.released()) {
-                link.send(PacketWriter.acknowledgement(ServerPacket.PUBREL, packetId));
+                link.send(ClientPackets.acknowledgement(ServerPacket.PUBREL, packetId));
             }
         }
         String codes = codes(packet);

@@ -13,6 +13,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.rocketmq.mqtt.common.compare.Action.Option;
+import org.apache.rocketmq.mqtt.common.wire.ClientPackets;
+import org.apache.rocketmq.mqtt.common.wire.ClientSession;
+import org.apache.rocketmq.mqtt.common.wire.PacketSocket;
 import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.jspecify.annotations.Nullable;
 
@@ -121,7 +124,7 @@ final class Inbox {
         backlog.withholds();
     }
 
-    void acknowledge(Link link) {
+    void acknowledge(PacketSocket link) {
         withholding = null;
         withheld.forEach(acknowledgement -> answer(acknowledgement, link));
         withheld.clear();
@@ -135,7 +138,7 @@ final class Inbox {
         return !awaitedReleases.isEmpty() || !discarded.isEmpty();
     }
 
-    Optional<Event> onPublish(ServerPacket packet, Link link) {
+    Optional<Event> onPublish(ServerPacket packet, PacketSocket link) {
         int qos = (packet.flags() >> 1) & 3;
         boolean retain = (packet.flags() & 1) != 0;
         String sentTopic = packet.text();
@@ -177,7 +180,7 @@ final class Inbox {
                 + (sameId == null ? "" : sameId.equals(subject) ? " same-packet-id" : " packet-id-of " + sameId)
                 + describe(properties);
         if (qos > 0) {
-            answer(new Acknowledgement(qos == 1 ? ServerPacket.PUBACK : ServerPacket.PUBREC, packetId), link);
+            answer(new Acknowledgement(ClientSession.answerTo(qos), packetId), link);
         }
         return Optional.of(new Event("PUBLISH", subject, details, number, sequences(message, recordedQos, retain)));
     }
@@ -199,10 +202,10 @@ final class Inbox {
     }
 
     /** Acknowledges a message even while others are withheld, so that it does not come again. */
-    private void discard(int qos, int packetId, Link link) {
+    private void discard(int qos, int packetId, PacketSocket link) {
         unfinished.remove(packetId);
         if (qos > 0) {
-            link.send(PacketWriter.acknowledgement(qos == 1 ? ServerPacket.PUBACK : ServerPacket.PUBREC, packetId));
+            link.send(ClientPackets.acknowledgement(ClientSession.answerTo(qos), packetId));
         }
         if (qos == 2) {
             discarded.add(packetId);
@@ -210,10 +213,10 @@ final class Inbox {
     }
 
     /** Returns an event unless the PUBREL answers a PUBREC of this connection. */
-    Optional<Event> onRelease(ServerPacket packet, Link link) {
+    Optional<Event> onRelease(ServerPacket packet, PacketSocket link) {
         int packetId = packet.u16();
         if (discarded.remove(packetId)) {
-            link.send(PacketWriter.acknowledgement(ServerPacket.PUBCOMP, packetId));
+            link.send(ClientPackets.acknowledgement(ServerPacket.PUBCOMP, packetId));
             return Optional.empty();
         }
         int code = packet.reasonCode();
@@ -225,14 +228,14 @@ final class Inbox {
                 : Optional.of(Event.unordered("PUBREL", subject, "code=" + code));
     }
 
-    private void answer(Acknowledgement acknowledgement, Link link) {
+    private void answer(Acknowledgement acknowledgement, PacketSocket link) {
         int type = acknowledgement.type();
         if (withholding != null && (type == ServerPacket.PUBCOMP || !withholding.has(Option.PUBCOMP))) {
             withheld.add(acknowledgement);
             mostWithheld = Math.max(mostWithheld, withheld.size());
             return;
         }
-        link.send(PacketWriter.acknowledgement(type, acknowledgement.packetId()));
+        link.send(ClientPackets.acknowledgement(type, acknowledgement.packetId()));
         if (type == ServerPacket.PUBREC) {
             awaitedReleases.add(acknowledgement.packetId());
         } else {
@@ -264,7 +267,7 @@ final class Inbox {
     private static String describe(Map<Integer, List<String>> properties) {
         StringBuilder text = new StringBuilder();
         properties.forEach((id, values) -> {
-            long age = id == MESSAGE_EXPIRY ? PacketWriter.HOUR - Long.parseLong(values.get(0)) : -1;
+            long age = id == MESSAGE_EXPIRY ? ActionPackets.HOUR - Long.parseLong(values.get(0)) : -1;
             text.append(' ').append(PROPERTIES.getOrDefault(id, "property-" + id));
             text.append('=').append(age >= 0 && age < EXPIRY_SLACK_SECONDS ? "hour" : String.join(",", values));
         });

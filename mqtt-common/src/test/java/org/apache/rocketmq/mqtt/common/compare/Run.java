@@ -17,6 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.compare.Action.Option;
 import org.apache.rocketmq.mqtt.common.compare.Action.Verb;
+import org.apache.rocketmq.mqtt.common.wire.PacketSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -238,7 +239,7 @@ final class Run implements AutoCloseable {
         return actions.subList(index, end);
     }
 
-    private void close(Link link, Verb how) {
+    private void close(PacketSocket link, Verb how) {
         if (how == Verb.RESET && reference != null) {
             link.close();
         } else if (how != Verb.DISCONNECT || (reference != null && !cleaning)) {
@@ -261,7 +262,7 @@ final class Run implements AutoCloseable {
         Connection connection = new Connection(
                 client.name + "@" + line,
                 Step.isMqtt5(client.name),
-                reader -> new Link(node, selector, reader),
+                reader -> PacketSocket.selected(node, selector, reader),
                 client.inbox,
                 corrections);
         connections.add(connection);

@@ -1,21 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.compare;
 
-import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.wire.ClientPackets;
+import org.apache.rocketmq.mqtt.common.wire.ClientSession;
+import org.apache.rocketmq.mqtt.common.wire.PacketSocket;
+import org.apache.rocketmq.mqtt.common.wire.PacketWriter;
+import org.apache.rocketmq.mqtt.common.wire.Publication;
 import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.jspecify.annotations.Nullable;
 
@@ -24,17 +27,16 @@ final class ScriptClient {
 
     static final String END = "end";
 
-    private static final int PATIENCE_MILLIS = 60_000;
     private static final int RECEIVE_BUFFER_BYTES = 64 * 1_024;
 
     private final InetSocketAddress server;
     private final String id;
-    private final boolean mqtt5;
-    private final Socket socket = new Socket();
+    private final ClientPackets packets;
     private final PacketWriter properties = new PacketWriter();
-    private final PacketWriter will = new PacketWriter();
     private final Queue<Received> received = new ArrayDeque<>();
-    private int flags = 0x02;
+    private @Nullable PacketSocket socket;
+    private @Nullable Publication will;
+    private boolean clean = true;
     private int keepAlive = 600;
     private int packetId;
     private String answer = "";
@@ -52,7 +54,7 @@ final class ScriptClient {
     ScriptClient(InetSocketAddress server, String id, boolean mqtt5) {
         this.server = server;
         this.id = id;
-        this.mqtt5 = mqtt5;
+        this.packets = new ClientPackets(mqtt5);
     }
 
     ScriptClient keepAlive(int seconds) {
@@ -61,11 +63,11 @@ final class ScriptClient {
     }
 
     ScriptClient persistent() {
-        return expiresAfter(PacketWriter.HOUR);
+        return expiresAfter(ActionPackets.HOUR);
     }
 
     ScriptClient expiresAfter(int seconds) {
-        flags &= ~0x02;
+        clean = false;
         properties.u8(0x11).u32(seconds);
         return this;
     }
@@ -81,33 +83,19 @@ final class ScriptClient {
     }
 
     ScriptClient will(String topic, int delaySeconds) {
-        flags |= 0x0C; // QoS 1
-        will.properties(mqtt5, new PacketWriter().u8(0x18).u32(delaySeconds))
-                .text(topic)
-                .text("will");
+        will = new Publication(
+                topic, 1, false, new PacketWriter().u8(PacketWriter.WILL_DELAY).u32(delaySeconds), utf8("will"));
         return this;
     }
 
     ScriptClient retainedWill(String topic, String payload, int qos) {
-        flags |= 0x24 | (qos << 3);
-        will.properties(mqtt5, new PacketWriter()).text(topic).text(payload);
+        will = new Publication(topic, qos, true, new PacketWriter(), utf8(payload));
         return this;
     }
 
     ScriptClient connect() throws IOException {
-        socket.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
-        socket.setTcpNoDelay(true);
-        socket.setSoTimeout(PATIENCE_MILLIS);
-        socket.connect(server, PATIENCE_MILLIS);
-        send(new PacketWriter()
-                .text("MQTT")
-                .u8(mqtt5 ? 5 : 4)
-                .u8(flags)
-                .u16(keepAlive)
-                .properties(mqtt5, properties)
-                .text(id)
-                .raw(will.bytes())
-                .packet(0x10));
+        socket = new PacketSocket(server, RECEIVE_BUFFER_BYTES);
+        send(packets.connect(id, clean, keepAlive, properties, will));
         ServerPacket connAck = await(ServerPacket.CONNACK);
         boolean isPresent = connAck.u8() == 1;
         int code = connAck.u8();
@@ -125,9 +113,12 @@ final class ScriptClient {
     }
 
     ScriptClient subscribe(List<String> filters, int options) throws IOException {
-        PacketWriter body = new PacketWriter().u16(++packetId).properties(mqtt5, new PacketWriter());
-        filters.forEach(filter -> body.text(filter).u8(options));
-        send(body.packet(0x82));
+        send(packets.subscribe(
+                ++packetId,
+                0,
+                filters.stream()
+                        .map(filter -> new ClientPackets.Filter(filter, options))
+                        .toList()));
         ServerPacket subAck = await(ServerPacket.SUBACK);
         subAck.u16();
         propertiesOf(subAck);
@@ -140,11 +131,7 @@ final class ScriptClient {
     }
 
     ScriptClient unsubscribe(String filter) throws IOException {
-        send(new PacketWriter()
-                .u16(++packetId)
-                .properties(mqtt5, new PacketWriter())
-                .text(filter)
-                .packet(0xA2));
+        send(packets.unsubscribe(++packetId, List.of(filter)));
         await(ServerPacket.UNSUBACK);
         return this;
     }
@@ -176,16 +163,13 @@ final class ScriptClient {
     }
 
     void sendPublish(String topic, String payload, int qos, boolean retain, int expirySeconds) throws IOException {
-        PacketWriter body = new PacketWriter().text(topic);
-        if (qos > 0) {
-            body.u16(++packetId);
-        }
-        body.properties(
-                mqtt5,
-                expirySeconds == 0
-                        ? new PacketWriter()
-                        : new PacketWriter().u8(0x02).u32(expirySeconds));
-        send(body.raw(payload.getBytes(StandardCharsets.UTF_8)).packet(0x30 | (qos << 1) | (retain ? 1 : 0)));
+        PacketWriter expiry = new PacketWriter().seconds(PacketWriter.MESSAGE_EXPIRY, expirySeconds);
+        send(packets.publish(
+                new Publication(topic, qos, retain, expiry, utf8(payload)), qos > 0 ? ++packetId : 0, false));
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     void finishPublish(int qos) throws IOException {
@@ -199,12 +183,12 @@ final class ScriptClient {
 
     /** Answers the next PUBREC. */
     void release() throws IOException {
-        send(PacketWriter.acknowledgement(
+        send(ClientPackets.acknowledgement(
                 ServerPacket.PUBREL, await(ServerPacket.PUBREC).u16()));
     }
 
     ScriptClient ping() throws IOException {
-        send(PacketWriter.ping());
+        send(ClientPackets.ping());
         await(ServerPacket.PINGRESP);
         return this;
     }
@@ -239,8 +223,7 @@ final class ScriptClient {
 
     void acknowledge(Received message) throws IOException {
         if (message.qos() > 0) {
-            send(PacketWriter.acknowledgement(
-                    message.qos() == 1 ? ServerPacket.PUBACK : ServerPacket.PUBREC, message.packetId()));
+            send(ClientPackets.acknowledgement(ClientSession.answerTo(message.qos()), message.packetId()));
         }
     }
 
@@ -264,33 +247,30 @@ final class ScriptClient {
 
     /** Ends the connection without DISCONNECT, and returns when the server has seen that. */
     void drop() throws IOException {
-        socket.shutdownOutput();
+        socket().shutdownOutput();
         awaitClose();
     }
 
     void disconnect() throws IOException {
-        send(new PacketWriter().packet(0xE0));
+        send(ClientPackets.disconnect());
         awaitClose();
     }
 
     /** Does not wait for the server. */
     void disconnectAndClose() throws IOException {
-        send(new PacketWriter().packet(0xE0));
+        send(ClientPackets.disconnect());
         close();
     }
 
     void disconnect(int sessionExpirySeconds) throws IOException {
-        send(new PacketWriter()
-                .u8(0)
-                .properties(true, new PacketWriter().u8(0x11).u32(sessionExpirySeconds))
-                .packet(0xE0));
+        send(packets.disconnect(0, sessionExpirySeconds));
         awaitClose();
     }
 
     /** Returns how the server has ended the connection. */
     String awaitClose() throws IOException {
         String how = "closed";
-        for (ServerPacket packet = read(); packet != null; packet = read()) {
+        for (ServerPacket packet = socket().receive(); packet != null; packet = socket().receive()) {
             if (packet.type() == ServerPacket.DISCONNECT) {
                 how = "DISCONNECT " + Integer.toHexString(packet.reasonCode());
             }
@@ -300,13 +280,13 @@ final class ScriptClient {
 
     private ServerPacket await(int type) throws IOException {
         while (true) {
-            ServerPacket packet = read();
+            ServerPacket packet = socket().receive();
             if (packet == null) {
                 throw new EOFException(id + " was closed (expected: " + ServerPacket.name(type) + ")");
             } else if (packet.type() == ServerPacket.PUBLISH) {
                 received.add(messageOf(packet));
             } else if (packet.type() == ServerPacket.PUBREL) {
-                send(PacketWriter.acknowledgement(ServerPacket.PUBCOMP, packet.u16()));
+                send(ClientPackets.acknowledgement(ServerPacket.PUBCOMP, packet.u16()));
             } else if (packet.type() != type) {
                 throw new IOException(id + " got " + ServerPacket.name(packet.type()) + " "
                         + HexFormat.of().formatHex(packet.rest()) + " (expected: " + ServerPacket.name(type) + ")");
@@ -329,31 +309,20 @@ final class ScriptClient {
     }
 
     private Map<Integer, List<String>> propertiesOf(ServerPacket packet) {
-        return mqtt5 ? packet.properties() : Map.of();
+        return packets.mqtt5() ? packet.properties() : Map.of();
     }
 
-    /** Returns null at the end of the stream. */
-    private @Nullable ServerPacket read() throws IOException {
-        DataInputStream in = new DataInputStream(socket.getInputStream());
-        int first = in.read();
-        if (first < 0) {
-            return null;
-        }
-        int length = 0;
-        for (int shift = 0, digit = 0x80; digit >= 0x80; shift += 7) {
-            digit = in.readUnsignedByte();
-            length |= (digit & 0x7F) << shift;
-        }
-        byte[] body = new byte[length];
-        in.readFully(body);
-        return new ServerPacket(first >> 4, first & 0x0F, ByteBuffer.wrap(body));
+    private PacketSocket socket() {
+        return Objects.requireNonNull(socket, "not connected");
     }
 
     private void send(byte[] packet) throws IOException {
-        socket.getOutputStream().write(packet);
+        socket().sendNow(packet);
     }
 
-    void close() throws IOException {
-        socket.close();
+    void close() {
+        if (socket != null) {
+            socket.close();
+        }
     }
 }

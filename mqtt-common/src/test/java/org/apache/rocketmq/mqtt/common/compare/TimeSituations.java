@@ -12,7 +12,7 @@ import org.awaitility.Awaitility;
 /** Keep-alive, expiry and delayed wills. What must end gets a second, and what must stay gets an hour. */
 final class TimeSituations {
 
-    private static final int HOUR = PacketWriter.HOUR;
+    private static final int HOUR = ActionPackets.HOUR;
 
     /** Both servers may be a second late, and mosquitto rounds. */
     private static final int AFTER_A_SECOND = 4;

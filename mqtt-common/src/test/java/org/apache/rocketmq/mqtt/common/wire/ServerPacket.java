@@ -52,9 +52,12 @@ public record ServerPacket(int type, int flags, ByteBuffer body) {
         return null;
     }
 
-    /** Waits for the next packet. */
-    public static ServerPacket read(DataInputStream in) throws IOException {
-        int first = in.readUnsignedByte();
+    /** Waits for the next packet; null at the end of the stream. */
+    static @Nullable ServerPacket read(DataInputStream in) throws IOException {
+        int first = in.read();
+        if (first < 0) {
+            return null;
+        }
         int length = 0;
         for (int shift = 0, digit = 0x80; digit >= 0x80; shift += 7) {
             digit = in.readUnsignedByte();
