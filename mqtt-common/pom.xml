@@ -64,12 +64,12 @@
       </build>
     </profile>
     <profile>
-      <!-- mqtt-bench runs with the fakes and the test data of this module. -->
-      <id>quick-bench</id>
+      <!-- mqtt-bench and mqtt-simulation run with test code of this module. The full build does all this anyway. -->
+      <id>test-code</id>
       <activation>
         <property>
           <name>quick</name>
-          <value>bench</value>
+          <value>!gateway</value>
         </property>
       </activation>
       <dependencies>

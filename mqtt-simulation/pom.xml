@@ -28,6 +28,13 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <!-- The client and the rules that tests and benchmarks use, too -->
+      <groupId>${project.groupId}</groupId>
+      <artifactId>mqtt-common</artifactId>
+      <type>test-jar</type>
+      <scope>compile</scope>
+    </dependency>
+    <dependency>
       <!-- The model of the broker filters by property. -->
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-filter</artifactId>
@@ -64,12 +71,6 @@
         </property>
       </activation>
       <dependencies>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>mqtt-common</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>mqtt-embedded</artifactId>

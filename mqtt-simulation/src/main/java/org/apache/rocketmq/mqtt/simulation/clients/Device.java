@@ -6,10 +6,8 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
 import io.netty.handler.codec.mqtt.MqttConnAckMessage;
 import io.netty.handler.codec.mqtt.MqttDecoder;
-import io.netty.handler.codec.mqtt.MqttEncoder;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -17,7 +15,6 @@ import org.apache.rocketmq.mqtt.simulation.history.Change;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
-import org.apache.rocketmq.mqtt.simulation.history.Session;
 import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +24,8 @@ final class Device extends Client<MqttLink> {
     /** Just after the time in which a takeover must have closed the older connection. */
     private static final int TAKEOVER_PROBE_MILLIS = 1_100;
 
-    private record State(Session session, Inbox inbox, Outbox outbox, Map<String, Subscription> subscriptions) {}
-
     private final Map<String, Integer> wanted = new LinkedHashMap<>();
-    private @Nullable State state;
+    private @Nullable DeviceSession state;
     private @Nullable MqttLink lastAccepted;
     private boolean eager;
     /** See {@link Action.Answer}. */
@@ -62,7 +57,7 @@ final class Device extends Client<MqttLink> {
             connection.will.attempt(connection, connection.opened);
         }
         MqttLink link = new MqttLink(environment, connection, this::connectSent, this::receive, this::lost);
-        link.open(environment.endpoints().mqtt(choice), new MqttDecoder(MAX_PACKET_BYTES), MqttEncoder.INSTANCE);
+        link.open(environment.endpoints().mqtt(choice), new MqttDecoder(MAX_PACKET_BYTES));
         return link;
     }
 
@@ -92,17 +87,14 @@ final class Device extends Client<MqttLink> {
     @Override
     void publish(Content content) {
         whenReady(link -> content.topics()
-                .forEach(topic -> state().outbox()
-                        .publish(
-                                link,
-                                content.newMessage(
-                                        environment.history(), Message.Origin.CLIENT, profile.name(), topic))));
+                .forEach(topic -> state().publish(content.newMessage(
+                        environment.history(), Message.Origin.CLIENT, profile.name(), topic))));
     }
 
     @Override
     void subscribe(String filter, int qos, Runnable onGranted) {
         whenReady(link -> {
-            Subscription existing = state().subscriptions().get(filter);
+            Subscription existing = state().subscriptions.get(filter);
             if (existing == null) {
                 wanted.put(filter, qos);
                 sendSubscribe(link, filter, qos, onGranted);
@@ -111,7 +103,7 @@ final class Device extends Client<MqttLink> {
                 Change change = new Change(qos, link.connection, environment.now());
                 existing.changes.add(change);
                 environment.note(profile, "changes subscription=" + existing.id + " to qos=" + qos);
-                state().outbox().subscribe(link, existing, qos, () -> {
+                state().subscribe(existing, qos, () -> {
                     change.granted = environment.now();
                     onGranted.run();
                 });
@@ -122,18 +114,18 @@ final class Device extends Client<MqttLink> {
     void unsubscribe(String filter) {
         whenReady(link -> {
             wanted.remove(filter);
-            Subscription subscription = state().subscriptions().remove(filter);
+            Subscription subscription = state().subscriptions.remove(filter);
             if (subscription != null) {
-                state().outbox().unsubscribe(link, subscription);
+                state().unsubscribe(subscription);
             }
         });
     }
 
     private void sendSubscribe(MqttLink link, String filter, int qos, Runnable onGranted) {
-        Subscription subscription = state().session().subscribe(filter, qos, link.connection, environment.now());
+        Subscription subscription = state().session.subscribe(filter, qos, link.connection, environment.now());
         environment.note(profile, "has subscription=" + subscription.id + " for " + filter);
-        state().subscriptions().put(filter, subscription);
-        state().outbox().subscribe(link, subscription, qos, () -> {
+        state().subscriptions.put(filter, subscription);
+        state().subscribe(subscription, qos, () -> {
             subscription.granted = environment.now();
             onGranted.run();
         });
@@ -144,21 +136,19 @@ final class Device extends Client<MqttLink> {
             case CONNACK ->
                 accepted(link, ((MqttConnAckMessage) packet).variableHeader().isSessionPresent());
             case PUBLISH -> {
-                state().inbox().receive(link, (MqttPublishMessage) packet);
+                state().receive((MqttPublishMessage) packet);
                 if (answer != null) {
                     publish(answer);
                 }
             }
-            case PUBREL -> state().inbox().release(link, Packets.packetId(packet));
-            default -> state().outbox().answer(link, packet);
+            case PUBREL -> state().release(DecodedPackets.packetId(packet));
+            default -> state().answer(packet);
         }
     }
 
     private void connectSent(MqttLink link) {
-        boolean resumes = state != null
-                && state.outbox().isEmpty()
-                && profile.sessionSeconds() == Profile.LASTING
-                && !mayHaveExpired();
+        boolean resumes =
+                state != null && state.isIdle() && profile.sessionSeconds() == Profile.LASTING && !mayHaveExpired();
         link.eager = eager && (resumes || link.connection.cleanStart);
         eager = false;
         if (link.eager) {
@@ -169,8 +159,7 @@ final class Device extends Client<MqttLink> {
 
     private void attach(MqttLink link, boolean sessionPresent) {
         if (sessionPresent && state != null) {
-            state.session().attach(link.connection);
-            state.outbox().resend(link);
+            state.resume(link);
         } else {
             endSession();
             beginSession(link);
@@ -184,7 +173,7 @@ final class Device extends Client<MqttLink> {
         if (!link.eager) {
             attach(link, sessionPresent);
         }
-        Subscription ofPrivateMessages = state().session().subscriptions.get(0);
+        Subscription ofPrivateMessages = state().session.subscriptions.get(0);
         ofPrivateMessages.granted = Math.min(ofPrivateMessages.granted, link.connection.accepted);
         if (lastAccepted != null && lastAccepted.connection.end == Connection.End.REPLACED) {
             environment.after(TAKEOVER_PROBE_MILLIS, lastAccepted::ping);
@@ -194,23 +183,19 @@ final class Device extends Client<MqttLink> {
     }
 
     private void beginSession(MqttLink link) {
-        Connection connection = link.connection;
-        Session session = environment.history().newSession(profile);
-        session.attach(connection);
-        session.subscribe("+/p2p/" + profile.name(), 2, connection, connection.opened);
-        state = new State(
-                session, new Inbox(environment, session, acknowledgements), new Outbox(environment), new HashMap<>());
+        state = new DeviceSession(link, acknowledgements);
+        state.session.subscribe("+/p2p/" + profile.name(), 2, link.connection, link.connection.opened);
         wanted.forEach((filter, qos) -> sendSubscribe(link, filter, qos, () -> {}));
     }
 
     private void endSession() {
         if (state != null) {
-            state.session().ended = environment.now();
+            state.session.ended = environment.now();
             state = null;
         }
     }
 
-    private State state() {
+    private DeviceSession state() {
         return Objects.requireNonNull(state, "a packet before the CONNACK");
     }
 }

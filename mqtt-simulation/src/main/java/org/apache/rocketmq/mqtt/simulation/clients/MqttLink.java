@@ -3,19 +3,32 @@ package org.apache.rocketmq.mqtt.simulation.clients;
 
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttReasonCodes;
+import io.netty.handler.codec.mqtt.MqttVersion;
+import io.netty.util.AttributeKey;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.wire.ClientPackets;
+import org.apache.rocketmq.mqtt.common.wire.PacketWriter;
+import org.apache.rocketmq.mqtt.common.wire.Publication;
+import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Request;
 
 /** One MQTT connection. It sends CONNECT and PINGREQ, and passes other packets on until its client leaves it. */
 final class MqttLink extends Link<MqttMessage> {
+    /** Where Netty's decoder looks for the version. */
+    private static final AttributeKey<MqttVersion> VERSION = AttributeKey.valueOf("NETTY_CODEC_MQTT_VERSION");
+
+    final ClientPackets packets;
     private final BiConsumer<MqttLink, MqttMessage> onPacket;
     private final Consumer<MqttLink> onConnectSent;
     private final Queue<Request> pings = new ArrayDeque<>();
@@ -30,11 +43,26 @@ final class MqttLink extends Link<MqttMessage> {
         super(MqttMessage.class, environment, connection, onLost);
         this.onConnectSent = onConnectSent;
         this.onPacket = onPacket;
+        this.packets = new ClientPackets(connection.client.isMqtt5());
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        context.channel().attr(VERSION).set(packets.mqtt5() ? MqttVersion.MQTT_5 : MqttVersion.MQTT_3_1_1);
     }
 
     @Override
     void greet() {
-        send(Packets.connect(connection));
+        Profile client = connection.client;
+        Message will = connection.will;
+        PacketWriter delay = new PacketWriter().seconds(PacketWriter.WILL_DELAY, client.willDelaySeconds());
+        Publication last =
+                will == null ? null : new Publication(will.topic, will.qos, will.retain, delay, will.payload());
+        PacketWriter properties = new PacketWriter().seconds(PacketWriter.SESSION_EXPIRY, client.sessionSeconds());
+        properties.u8(PacketWriter.RECEIVE_MAXIMUM).u16(client.window());
+        byte[] packet =
+                packets.connect(client.name(), connection.cleanStart, client.keepAliveSeconds(), properties, last);
+        send(connection.cleanStart ? "CONNECT clean" : "CONNECT", packet);
         awaitsConnAck = true;
         onConnectSent.accept(this);
     }
@@ -54,17 +82,33 @@ final class MqttLink extends Link<MqttMessage> {
 
     void ping() {
         pings.add(connection.ask("PINGREQ", false, environment.now()));
-        write(MqttMessage.PINGREQ);
+        write(Unpooled.wrappedBuffer(ClientPackets.ping()));
     }
 
     @Override
     void disconnect() {
-        send(connection.endsSession ? Packets.disconnectWithExpiryZero() : MqttMessage.DISCONNECT);
+        send("DISCONNECT", connection.endsSession ? packets.disconnect(0, 0) : ClientPackets.disconnect());
     }
 
-    void send(MqttMessage packet) {
-        environment.note(connection.client, "sends " + Packets.describe(packet));
-        write(packet);
+    void publish(Message message, int id) {
+        message.attempt(connection, environment.now());
+        PacketWriter properties = new PacketWriter().seconds(PacketWriter.MESSAGE_EXPIRY, message.expirySeconds);
+        if (message.wantsReceipt) {
+            properties.u8(PacketWriter.USER_PROPERTY).text("mqttReceipt").text(Integer.toString(message.number));
+        }
+        String topic = (message.delaySeconds > 0 ? "$delayed/" + message.delaySeconds + "/" : "") + message.topic;
+        Publication sent = new Publication(topic, message.qos, message.retain, properties, message.payload());
+        boolean dup = message.attempts.size() > 1;
+        send(DecodedPackets.describe(sent, id, 0, dup), packets.publish(sent, id, dup));
+    }
+
+    void acknowledge(int type, int id) {
+        send(ServerPacket.name(type) + " id=" + id, ClientPackets.acknowledgement(type, id));
+    }
+
+    void send(String description, byte[] packet) {
+        environment.note(connection.client, "sends " + description);
+        write(Unpooled.wrappedBuffer(packet));
     }
 
     @Override
@@ -74,20 +118,21 @@ final class MqttLink extends Link<MqttMessage> {
         }
         MqttMessageType type = packet.fixedHeader().messageType();
         if (awaitsConnAck != (type == MqttMessageType.CONNACK)) { // [MQTT-3.2.0-1]
-            environment.protocolError(connection, "an unexpected " + Packets.describe(packet));
+            environment.protocolError(connection, "an unexpected " + DecodedPackets.describe(packet));
         }
         awaitsConnAck = false;
         if (type == MqttMessageType.PINGRESP) {
             pings.remove().answer(environment.now());
         } else if (type == MqttMessageType.DISCONNECT
-                || (type == MqttMessageType.CONNACK && Packets.reasonCode(packet) != 0)) {
+                || (type == MqttMessageType.CONNACK && DecodedPackets.reasonCode(packet) != 0)) {
             connection.gotDisconnect = type == MqttMessageType.DISCONNECT;
             connection.isToldOfStop = connection.gotDisconnect
                     && connection.end == null
-                    && (byte) Packets.reasonCode(packet) == MqttReasonCodes.Disconnect.SERVER_SHUTTING_DOWN.byteValue();
-            lose(Packets.describe(packet));
+                    && (byte) DecodedPackets.reasonCode(packet)
+                            == MqttReasonCodes.Disconnect.SERVER_SHUTTING_DOWN.byteValue();
+            lose(DecodedPackets.describe(packet));
         } else if (connection.end == null) {
-            environment.note(connection.client, "gets " + Packets.describe(packet));
+            environment.note(connection.client, "gets " + DecodedPackets.describe(packet));
             onPacket.accept(this, packet);
         }
     }
