@@ -10,16 +10,16 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
+import org.apache.rocketmq.mqtt.bench.mqtt.FleetClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MobileLink;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
-import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
 import org.jspecify.annotations.Nullable;
 
 /** The MQTT client of one device, which tells the checkers what it sees. Its event loop owns it. */
-final class Device implements SessionClient.Listener {
+final class Device extends FleetClient<MqttClient> {
     static final String REPORTS = "up";
     static final String WILLS = "gone";
     static final String WRONG_SESSION = "connections with a wrong Session Present";
@@ -32,23 +32,19 @@ final class Device implements SessionClient.Listener {
     private static final int RETRY_MILLIS = 10_000;
 
     final DeviceType type;
-    final String id;
 
     private final EventLoop loop;
     private final Checks checks;
     private final Rollout rollout;
     private final MqttServers servers;
-    private final MqttClient client;
     private final boolean mqtt5;
     private final int bytesPerSecond;
     private final int reportFlow;
 
     // valid for session
-    private final Set<String> ungranted = new HashSet<>();
     private final Set<Stamp> inFlight = new HashSet<>();
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private int dueReports;
-    private boolean hasSession;
     private @Nullable Stamp retainedImage;
     private @Nullable Runnable afterReconnect;
     private @Nullable MobileLink brokenLink;
@@ -64,21 +60,20 @@ final class Device implements SessionClient.Listener {
     private volatile boolean healthy;
 
     Device(int number, SplittableRandom random, MqttServers servers, Checks checks, Rollout rollout) {
+        super(DeviceType.of(number).clientId(number));
         this.checks = checks;
         this.rollout = rollout;
         this.servers = servers;
         type = DeviceType.of(number);
-        id = type.clientId(number);
         loop = servers.loop(number);
         mqtt5 = random.nextBoolean();
         bytesPerSecond = type == DeviceType.CAR ? random.nextInt(8_000, 16_001) : 0;
         reportFlow = checks.messages().addFlow(id, type.topic(id, REPORTS), type.qos);
         checks.messages().expect(MessageChecker.BACKEND, reportFlow);
-        client = new MqttClient(
-                        servers, number, () -> node = random.nextInt(servers.size()), this::newConnect, WINDOW, this)
+        use(new MqttClient(servers, number, () -> node = random.nextInt(servers.size()), this::newConnect, WINDOW, this)
                 .over(() -> link = new MobileLink(bytesPerSecond))
                 .retryingAfter(() -> random.nextInt(RETRY_MILLIS))
-                .lettingTheServerClose();
+                .lettingTheServerClose());
     }
 
     private Connect newConnect() {
@@ -121,13 +116,8 @@ final class Device implements SessionClient.Listener {
         return healthy && dueReports == 0 && inFlight.isEmpty();
     }
 
-    void connect() {
-        client.connect();
-    }
-
     void subscribe(String filter) {
-        ungranted.add(filter);
-        client.subscribe(filter, type.qos);
+        subscribe(filter, type.qos);
     }
 
     void fetch(Publish image) {
@@ -143,7 +133,7 @@ final class Device implements SessionClient.Listener {
     }
 
     private void sendReports() {
-        client.publish(this::nextReport, dueReports);
+        mqtt().publish(this::nextReport, dueReports);
     }
 
     private Publish nextReport() {
@@ -157,7 +147,7 @@ final class Device implements SessionClient.Listener {
         healthy = false;
         event("sends DISCONNECT");
         checks.connections().leaving(Objects.requireNonNull(attempt));
-        var unused = client.disconnect();
+        var unused = disconnect();
     }
 
     /** One direction fails, and the device does not notice it yet. */
@@ -184,18 +174,18 @@ final class Device implements SessionClient.Listener {
         if (link != null && link == brokenLink) {
             link.loseInput();
             link.loseOutput();
-            client.abandon();
+            mqtt().abandon();
         }
     }
 
     @Override
-    public void connected(boolean sessionPresent) {
+    protected void onConnected(boolean sessionPresent) {
         event("connected");
         checks.connections().accepted(Objects.requireNonNull(attempt));
+        boolean hasSession = wasAccepted() && type != DeviceType.PLUG;
         if (hasSession ? !sessionPresent : sessionPresent && type == DeviceType.PLUG) { // [MQTT-3.2.2-1, MQTT-3.2.2-2]
             checks.history().finding(id, WRONG_SESSION, Boolean.toString(sessionPresent));
         }
-        hasSession = type != DeviceType.PLUG;
         healthy = true;
         connectedNanos = System.nanoTime();
         if (afterReconnect != null) {
@@ -209,29 +199,28 @@ final class Device implements SessionClient.Listener {
     public void disconnected(String reason) {
         healthy = false;
         inFlight.forEach(report -> checks.messages().allowRepeat(MessageChecker.BACKEND, report));
-        if (retainedImage != null && ungranted.contains(Rollout.RETAINED)) {
+        if (retainedImage != null && ungranted().contains(Rollout.RETAINED)) {
             checks.messages().allowRepeat(id, retainedImage); // the device subscribes again [MQTT-3.8.4-3]
         }
         if (type == DeviceType.PLUG) {
             subscribed = false;
             checks.messages().sessionEnded(id, System.nanoTime());
         }
-        failed(reason);
+        onFailed(reason);
     }
 
     @Override
-    public void failed(String reason) {
+    protected void onFailed(String reason) {
         checks.connections().ended(Objects.requireNonNull(attempt), reason, System.nanoTime());
     }
 
     @Override
-    public void subscribed(String filter, int granted) {
+    protected void onSubscribed(String filter, int granted) {
         event("SUBACK for " + filter);
         if (granted != type.qos) {
             checks.history().finding(id, Checks.REFUSED, filter + ": code " + granted);
         }
-        ungranted.remove(filter);
-        if (ungranted.isEmpty()) {
+        if (ungranted().isEmpty()) {
             subscribed = true;
             ready.complete(null);
         }

@@ -8,37 +8,33 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.rocketmq.mqtt.bench.faults.Wait;
+import org.apache.rocketmq.mqtt.bench.mqtt.FleetClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
-import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
 import org.jspecify.annotations.Nullable;
 
 /** A backend service that is an MQTT client, and tries one node after another. Any thread may send. */
-final class MqttBackend implements SessionClient.Listener {
+final class MqttBackend extends FleetClient<MqttClient> {
     private static final String ID = MessageChecker.BACKEND;
     private static final int WINDOW = 64;
     private static final int QOS = 2;
 
     private final Checks checks;
-    private final MqttClient client;
     private final Queue<Publish> waiting = new ConcurrentLinkedQueue<>();
-    private final Set<String> ungranted = ConcurrentHashMap.newKeySet();
 
     // owned by the event loop
     private final Set<Stamp> inFlight = new HashSet<>();
     private int attempts;
-    private boolean hasSession;
     private Crashes.@Nullable Link link;
 
     MqttBackend(MqttServers servers, Checks checks) {
+        super(ID);
         this.checks = checks;
-        client =
-                new MqttClient(servers, 0, () -> nextNode(servers), () -> servers.connect(ID, 60, false), WINDOW, this);
+        use(new MqttClient(servers, 0, () -> nextNode(servers), () -> servers.connect(ID, 60, false), WINDOW, this));
     }
 
     private int nextNode(MqttServers servers) {
@@ -50,12 +46,11 @@ final class MqttBackend implements SessionClient.Listener {
     /** Returns when it gets the reports and wills of these devices. */
     void start(List<DeviceType> types) throws IOException {
         for (DeviceType type : types) {
-            ungranted.add(type.topic("+", Device.REPORTS));
-            ungranted.add(type.topic("+", Device.WILLS));
+            subscribe(type.topic("+", Device.REPORTS), QOS);
+            subscribe(type.topic("+", Device.WILLS), QOS);
         }
-        ungranted.forEach(filter -> client.subscribe(filter, QOS));
-        client.connect();
-        Wait.until("the backend has subscribed", ungranted::isEmpty);
+        connect();
+        Wait.until("the backend has subscribed", this::isReady);
     }
 
     void send(Publish message) {
@@ -64,7 +59,7 @@ final class MqttBackend implements SessionClient.Listener {
     }
 
     private void sendWaiting() {
-        client.publish(this::nextWaiting, WINDOW);
+        mqtt().publish(this::nextWaiting, WINDOW);
     }
 
     private @Nullable Publish nextWaiting() {
@@ -76,20 +71,18 @@ final class MqttBackend implements SessionClient.Listener {
     }
 
     @Override
-    public void connected(boolean sessionPresent) {
-        if (hasSession && !sessionPresent) {
+    protected void onConnected(boolean sessionPresent) {
+        if (wasAccepted() && !sessionPresent) {
             checks.history().finding(ID, Device.WRONG_SESSION, "false");
         }
-        hasSession = true;
         sendWaiting();
     }
 
     @Override
-    public void subscribed(String filter, int granted) {
+    protected void onSubscribed(String filter, int granted) {
         if (granted != QOS) {
             checks.history().finding(ID, Checks.REFUSED, filter + ": code " + granted);
         }
-        ungranted.remove(filter);
     }
 
     @Override

@@ -1,40 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.load;
 
-import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
+import org.apache.rocketmq.mqtt.bench.mqtt.FleetClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
-import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes the message of each flow that it takes from a step, as fast as its window allows. Told by its event loop. */
-final class DevicePublisher implements SessionClient.Listener {
+final class DevicePublisher extends FleetClient<MqttClient> {
     private final Devices devices;
     private final DeviceStep step;
-    private final MqttClient mqtt;
-    private volatile boolean isLeaving;
 
     /** @param window most messages in flight */
     DevicePublisher(MqttServers servers, Devices devices, DeviceStep step, int index, int window) {
+        super(devices.clientId("p" + index));
         this.devices = devices;
         this.step = step;
-        Connect connect = servers.connect(devices.clientId("p" + index), LoadClients.KEEP_ALIVE_SECONDS, true);
-        this.mqtt = new MqttClient(servers, index, () -> index, () -> connect, window, this);
-    }
-
-    void begin() {
-        mqtt.connect();
-    }
-
-    CompletableFuture<Void> leave() {
-        isLeaving = true;
-        return mqtt.disconnect();
+        Connect connect = servers.connect(id, LoadClients.KEEP_ALIVE_SECONDS, true);
+        use(new MqttClient(servers, index, () -> index, () -> connect, window, this));
     }
 
     private void publish() {
-        mqtt.publish(this::next, Integer.MAX_VALUE);
+        mqtt().publish(this::next, Integer.MAX_VALUE);
     }
 
     private @Nullable Publish next() {
@@ -43,7 +32,7 @@ final class DevicePublisher implements SessionClient.Listener {
     }
 
     @Override
-    public void connected(boolean sessionPresent) {
+    protected void onConnected(boolean sessionPresent) {
         publish();
     }
 
@@ -62,12 +51,12 @@ final class DevicePublisher implements SessionClient.Listener {
 
     @Override
     public void disconnected(String reason) {
-        failed(reason + "; messages in flight are sent again, and may arrive twice");
+        onFailed(reason + "; messages in flight are sent again, and may arrive twice");
     }
 
     @Override
-    public void failed(String reason) {
-        if (!isLeaving) {
+    protected void onFailed(String reason) {
+        if (!isLeaving()) {
             step.retried(reason);
         }
     }

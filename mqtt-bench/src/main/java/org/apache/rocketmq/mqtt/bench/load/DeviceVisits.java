@@ -4,14 +4,11 @@ package org.apache.rocketmq.mqtt.bench.load;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
+import org.apache.rocketmq.mqtt.bench.mqtt.FleetClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
-import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The devices of a step connect with their persistent sessions and leave again. A device begins when another has left,
@@ -44,10 +41,9 @@ record DeviceVisits(
     }
 
     /** One device, from its first CONNECT until it has left. The event loop of its slot owns it. */
-    private final class Visit implements SessionClient.Listener {
+    private final class Visit extends FleetClient<MqttClient> {
         private final int slot;
         private final int device;
-        private final MqttClient mqtt;
 
         /** The topics, by flow number, for which the device still waits for a SUBACK or a message. */
         private final List<Integer> awaited;
@@ -55,18 +51,16 @@ record DeviceVisits(
         /** The topics, by flow number, that may repeat a message because its PUBACK may be lost. */
         private final List<Integer> mayRepeat = new ArrayList<>();
 
-        private @Nullable Future<?> timer;
         private int attempts;
-        private boolean wasAccepted;
         private boolean hasFailed;
-        private boolean isLeaving;
 
         Visit(int slot, int device) {
+            super(devices.clientId(Integer.toString(device)));
             this.slot = slot;
             this.device = device;
             this.awaited = purpose == Purpose.RECEIVE_NOTHING ? new ArrayList<>() : devices.flows(device);
-            Connect connect = servers.connect(devices.clientId(Integer.toString(device)), 0, false);
-            this.mqtt = new MqttClient(servers, slot, this::nextNode, () -> connect, 1, this).lettingTheServerClose();
+            Connect connect = servers.connect(id, 0, false);
+            use(new MqttClient(servers, slot, this::nextNode, () -> connect, 1, this).lettingTheServerClose());
         }
 
         /** A device meets another node in each step, and after each failure. */
@@ -76,14 +70,14 @@ record DeviceVisits(
 
         void begin() {
             if (purpose == Purpose.SUBSCRIBE) {
-                awaited.forEach(flow -> mqtt.subscribe(devices.topic(flow), 1));
+                awaited.forEach(flow -> subscribe(devices.topic(flow), 1));
             }
-            mqtt.connect();
-            after(waitMillis, () -> violated(missing()));
+            connect();
+            mqtt().after(waitMillis, () -> violated(missing()));
         }
 
         private String missing() {
-            if (!wasAccepted) {
+            if (!wasAccepted()) {
                 return "no CONNACK";
             }
             if (purpose == Purpose.SUBSCRIBE) {
@@ -92,21 +86,8 @@ record DeviceVisits(
             return awaited.contains(device) ? "message lost" : "broadcast lost";
         }
 
-        /** Replaces the timer. */
-        private void after(long millis, Runnable task) {
-            cancelTimer();
-            timer = servers.loop(slot).schedule(task, millis, TimeUnit.MILLISECONDS);
-        }
-
-        private void cancelTimer() {
-            if (timer != null) {
-                timer.cancel(false);
-            }
-        }
-
         @Override
-        public void connected(boolean sessionPresent) {
-            wasAccepted = true;
+        protected void onConnected(boolean sessionPresent) {
             if (purpose != Purpose.SUBSCRIBE && !sessionPresent) {
                 violated("session lost [MQTT-3.1.2-4]");
             } else {
@@ -115,7 +96,7 @@ record DeviceVisits(
         }
 
         @Override
-        public void subscribed(String filter, int granted) {
+        protected void onSubscribed(String filter, int granted) {
             if (granted != 1) {
                 violated("SUBACK with code " + granted);
             } else if (awaited.removeIf(flow -> devices.topic(flow).equals(filter))) {
@@ -145,14 +126,14 @@ record DeviceVisits(
         }
 
         private void leaveIfComplete() {
-            if (awaited.isEmpty() && !isLeaving) {
-                after(purpose == Purpose.SUBSCRIBE ? 0 : lingerMillis, this::leave);
+            if (awaited.isEmpty() && !isLeaving()) {
+                mqtt().after(purpose == Purpose.SUBSCRIBE ? 0 : lingerMillis, this::leave);
             }
         }
 
         @Override
         public void disconnected(String reason) {
-            failed(reason);
+            onFailed(reason);
             if (purpose == Purpose.RECEIVE) {
                 mayRepeat.clear();
                 mayRepeat.addAll(devices.flows(device));
@@ -161,8 +142,8 @@ record DeviceVisits(
         }
 
         @Override
-        public void failed(String reason) {
-            if (!isLeaving) {
+        protected void onFailed(String reason) {
+            if (!isLeaving()) {
                 step.retried(reason);
             }
         }
@@ -175,10 +156,9 @@ record DeviceVisits(
         }
 
         private void leave() {
-            if (!isLeaving) {
-                isLeaving = true;
-                cancelTimer();
-                var unused = mqtt.disconnect().thenRunAsync(this::end, servers.loop(slot));
+            if (!isLeaving()) {
+                mqtt().cancelTimer();
+                var unused = disconnect().thenRunAsync(this::end, servers.loop(slot));
             }
         }
 

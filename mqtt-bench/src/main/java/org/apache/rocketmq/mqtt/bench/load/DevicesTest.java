@@ -3,11 +3,11 @@ package org.apache.rocketmq.mqtt.bench.load;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.bench.load.DeviceVisits.Purpose;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
+import org.apache.rocketmq.mqtt.bench.mqtt.ClientFleet;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 
 /**
@@ -98,9 +98,9 @@ public record DevicesTest() implements Scenario {
             List<DevicePublisher> publishers = IntStream.range(0, clients)
                     .mapToObj(i -> new DevicePublisher(servers, devices, step, i, options.number("inflight")))
                     .toList();
-            publishers.forEach(DevicePublisher::begin);
+            publishers.forEach(DevicePublisher::connect);
             step.await(options.number("patience"), report);
-            publishers.stream().map(DevicePublisher::leave).toList().forEach(CompletableFuture::join);
+            ClientFleet.disconnect(publishers);
         }
     }
 }

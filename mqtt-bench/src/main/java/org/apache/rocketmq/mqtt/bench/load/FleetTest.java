@@ -4,16 +4,16 @@ package org.apache.rocketmq.mqtt.bench.load;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.bench.mqtt.ClientFleet;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
+import org.apache.rocketmq.mqtt.bench.mqtt.FleetClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
-import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
 
 /**
@@ -39,14 +39,14 @@ public record FleetTest() implements Scenario {
             createSessions(fleet, options.number("subs"), setUp);
             setUp.addFaults(fleet.size(), report);
             for (int number = 1; number <= options.number("rounds") && report.ok(); number++) {
-                leave(fleet);
+                ClientFleet.disconnect(fleet);
                 Pacer.sleep(options.number("away"));
                 if (!options.get("restart-command").isEmpty()) {
                     Shell.run(options.get("restart-command"));
                 }
                 restore(fleet, options.number("rate"), new Round(number), report);
             }
-            leave(fleet);
+            ClientFleet.disconnect(fleet);
         }
     }
 
@@ -58,10 +58,6 @@ public record FleetTest() implements Scenario {
                 return;
             }
         }
-    }
-
-    private static void leave(List<Device> fleet) {
-        fleet.stream().map(device -> device.mqtt.disconnect()).toList().forEach(CompletableFuture::join);
     }
 
     private static void restore(List<Device> fleet, int rate, Round round, Report report) {
@@ -100,10 +96,9 @@ public record FleetTest() implements Scenario {
         }
     }
 
-    private static final class Device implements SessionClient.Listener {
+    private static final class Device extends FleetClient<MqttClient> {
         private final int index;
         private final String topics;
-        private final MqttClient mqtt;
 
         /** SUBACKs, CONNACKs or messages that the device waits for in this round. */
         private final AtomicInteger missing = new AtomicInteger();
@@ -112,28 +107,29 @@ public record FleetTest() implements Scenario {
         private volatile long dueNanos;
 
         Device(MqttServers servers, String prefix, int index, Round setUp) {
+            super(prefix.replace('/', '-') + "-" + index);
             this.index = index;
             this.topics = prefix + "/" + index + "/";
             this.round = setUp;
-            Connect connect = servers.connect(prefix.replace('/', '-') + "-" + index, 0, false);
-            this.mqtt = new MqttClient(servers, index, () -> index, () -> connect, LoadClients.UNLIMITED, this);
+            Connect connect = servers.connect(id, 0, false);
+            use(new MqttClient(servers, index, () -> index, () -> connect, LoadClients.UNLIMITED, this));
         }
 
         void createSession(int filters) {
             missing.set(filters);
-            IntStream.range(0, filters).forEach(filter -> mqtt.subscribe(topics + filter, 1));
-            mqtt.connect();
+            IntStream.range(0, filters).forEach(filter -> subscribe(topics + filter, 1));
+            connect();
         }
 
         void resume(Round next, long due) {
             round = next;
             dueNanos = due;
             missing.set(1);
-            mqtt.connect();
+            connect();
         }
 
         @Override
-        public void connected(boolean sessionPresent) {
+        protected void onConnected(boolean sessionPresent) {
             if (round.number == 0) {
                 return;
             }
@@ -142,14 +138,14 @@ public record FleetTest() implements Scenario {
                 violated("session lost [MQTT-3.1.2-4]");
             } else if ((index + 1) % DEVICES_PER_MESSAGE == 0) {
                 Stamp stamp = new Stamp(round.number, index, 0, dueNanos);
-                mqtt.publish(() -> new Publish(topics + 0, 1, false, stamp, PAYLOAD_BYTES), 1);
+                mqtt().publish(() -> new Publish(topics + 0, 1, false, stamp, PAYLOAD_BYTES), 1);
             } else {
                 answered();
             }
         }
 
         @Override
-        public void subscribed(String filter, int granted) {
+        protected void onSubscribed(String filter, int granted) {
             if (granted >= SessionChecker.REFUSED) {
                 violated("subscription refused");
             } else {
@@ -171,7 +167,7 @@ public record FleetTest() implements Scenario {
         }
 
         @Override
-        public void failed(String reason) {
+        protected void onFailed(String reason) {
             violated("CONNECT failed: " + reason);
         }
 

@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.bench.load;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -15,7 +14,9 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.bench.load.DeliveryChecker.Receiver;
 import org.apache.rocketmq.mqtt.bench.load.Timings.Phase;
 import org.apache.rocketmq.mqtt.bench.load.Topology.Filter;
+import org.apache.rocketmq.mqtt.bench.mqtt.ClientFleet;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
+import org.apache.rocketmq.mqtt.bench.mqtt.FleetClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
@@ -125,32 +126,15 @@ public final class LoadClients implements AutoCloseable {
     }
 
     public void connectSubscribers() {
-        connect(subscribers);
+        ClientFleet.connect(subscribers, CONNECTING_AT_A_TIME);
     }
 
     public void connectPublishers() {
-        connect(publishers);
-    }
-
-    /** Few at a time, so that the accept queue of the server is not what is measured. */
-    private static void connect(List<Member> members) {
-        for (int i = 0; i < members.size(); i += CONNECTING_AT_A_TIME) {
-            List<Member> some = members.subList(i, Math.min(members.size(), i + CONNECTING_AT_A_TIME));
-            some.forEach(Member::connect);
-            boolean unused = Pacer.await(
-                    SETUP_SECONDS, () -> some.stream().allMatch(member -> member.isReady() || member.refused));
-            some.stream().filter(member -> !member.isReady()).findFirst().ifPresent(member -> {
-                throw new IllegalStateException(member.name + " could not connect and subscribe: " + member.failure);
-            });
-        }
+        ClientFleet.connect(publishers, CONNECTING_AT_A_TIME);
     }
 
     public void disconnectSubscribers() {
-        disconnect(subscribers);
-    }
-
-    private static void disconnect(List<Member> members) {
-        members.stream().map(member -> member.client.disconnect()).toList().forEach(CompletableFuture::join);
+        ClientFleet.disconnect(subscribers);
     }
 
     public String clientId(String name) {
@@ -185,7 +169,7 @@ public final class LoadClients implements AutoCloseable {
     public void send(long index, long dueNanos) {
         int flow = (int) (index % sendingTopics);
         offered.increment();
-        publishers.get(topology.topics().get(flow).publisher()).client.publish(() -> next(flow, dueNanos), 1);
+        publishers.get(topology.topics().get(flow).publisher()).mqtt().publish(() -> next(flow, dueNanos), 1);
     }
 
     /** One publisher sends messages back to back, to some of its topics in turn, as far as it has room in flight. */
@@ -193,7 +177,7 @@ public final class LoadClients implements AutoCloseable {
         AtomicLong sent = new AtomicLong();
         Supplier<@Nullable Publish> source =
                 () -> next(firstFlow + (int) (sent.getAndIncrement() % flows), System.nanoTime());
-        publishers.get(topology.topics().get(firstFlow).publisher()).client.publish(source, messages);
+        publishers.get(topology.topics().get(firstFlow).publisher()).mqtt().publish(source, messages);
     }
 
     /** The next message of a flow, which counts as published. */
@@ -286,9 +270,9 @@ public final class LoadClients implements AutoCloseable {
     public void reconnectSubscribers(Report report) {
         List<Member> persistent =
                 subscribers.stream().filter(member -> !member.clean).toList();
-        disconnect(persistent);
+        ClientFleet.disconnect(persistent);
         try {
-            connect(persistent);
+            ClientFleet.connect(persistent, CONNECTING_AT_A_TIME);
         } catch (IllegalStateException e) {
             report.fault("at the end, " + e.getMessage());
         }
@@ -314,8 +298,8 @@ public final class LoadClients implements AutoCloseable {
 
     @Override
     public void close() {
-        disconnect(publishers);
-        disconnect(subscribers);
+        ClientFleet.disconnect(publishers);
+        ClientFleet.disconnect(subscribers);
         if (!settings.fleet().isEmpty()) {
             endSessions();
         }
@@ -327,26 +311,21 @@ public final class LoadClients implements AutoCloseable {
                 .filter(member -> !member.clean)
                 .map(member -> member.withCleanSession.get())
                 .toList();
-        connect(successors);
-        disconnect(successors);
+        ClientFleet.connect(successors, CONNECTING_AT_A_TIME);
+        ClientFleet.disconnect(successors);
     }
 
     /** Passes to the checkers what one client reports. Told by a thread of the client. */
-    private final class Member implements SessionClient.Listener {
-        private final String name;
+    private final class Member extends FleetClient<SessionClient> {
         private final boolean clean;
         private final List<Filter> filters;
         private final SessionChecker session;
-        private final SessionClient client;
         private final Supplier<Member> withCleanSession;
         private volatile @Nullable Receiver receiver;
         private volatile Supplier<@Nullable Publish> source = () -> null;
-        private volatile String failure = "no answer";
-        private volatile boolean refused;
-        private int expectedConnections;
 
         Member(Factory factory, int index, int node, String name, boolean clean, List<Filter> filters) {
-            this.name = name;
+            super(name);
             this.clean = clean;
             this.filters = filters;
             this.session = new SessionChecker(name, clean);
@@ -354,8 +333,8 @@ public final class LoadClients implements AutoCloseable {
             if (!clean) {
                 receiver = receiver(name, true);
             }
-            this.client = factory.client(index, node, clientId(name), clean, this);
-            filters.forEach(filter -> client.subscribe(filter.filter(), filter.qos()));
+            use(factory.client(index, node, clientId(name), clean, this));
+            filters.forEach(filter -> subscribe(filter.filter(), filter.qos()));
         }
 
         /** @param expectAll whether all messages must arrive, from the first one */
@@ -370,27 +349,17 @@ public final class LoadClients implements AutoCloseable {
             return made;
         }
 
-        void connect() {
-            expectedConnections = session.connections() + 1;
-            refused = false; // it may have been refused before, while the server started
-            client.connect();
-        }
-
-        boolean isReady() {
-            return session.connections() >= expectedConnections && session.hasSubscribed(filters.size());
-        }
-
         void publish() {
-            client.publish(source, Integer.MAX_VALUE);
+            mqtt().publish(source, Integer.MAX_VALUE);
         }
 
         @Override
-        public void connected(boolean sessionPresent) {
+        protected void onConnected(boolean sessionPresent) {
             session.connected(sessionPresent);
             if (clean) {
-                receiver = receiver(name + " connection " + session.connections(), settings.retain());
+                receiver = receiver(id + " connection " + session.connections(), settings.retain());
             }
-            observer.connection(name, "connected");
+            observer.connection(id, "connected");
             publish();
         }
 
@@ -401,18 +370,19 @@ public final class LoadClients implements AutoCloseable {
             if (clean && connection != null) {
                 connection.end();
             }
-            observer.connection(name, "disconnected", "reason", reason);
+            observer.connection(id, "disconnected", "reason", reason);
         }
 
         @Override
-        public void failed(String reason) {
+        protected void onFailed(String reason) {
             session.failed();
-            failure = reason;
-            refused = reason.matches("refused with code ([1245]|13[2-5])");
+            if (reason.matches("refused with code ([1245]|13[2-5])")) {
+                giveUp(reason);
+            }
         }
 
         @Override
-        public void subscribed(String filter, int granted) {
+        protected void onSubscribed(String filter, int granted) {
             Receiver connection = receiver;
             boolean isGranted = granted < SessionChecker.REFUSED;
             if (isGranted && clean && connection != null && !settings.retain()) {
@@ -422,14 +392,14 @@ public final class LoadClients implements AutoCloseable {
                         .forEach(flow -> connection.expect(flow, false));
             }
             session.subscribed(filter, observer.mayRefuse() ? 0 : granted);
-            observer.connection(name, isGranted ? "subscribed" : "refused", "filter", filter, "code", granted);
+            observer.connection(id, isGranted ? "subscribed" : "refused", "filter", filter, "code", granted);
         }
 
         @Override
         public void acknowledged(Publish message) {
             checker.acknowledged(message.stamp().flow(), message.stamp().sequence());
             timings.record(message.stamp().dueNanos(), Phase::acknowledged);
-            observer.message(name, "acknowledged", message.stamp());
+            observer.message(id, "acknowledged", message.stamp());
             publish();
         }
 
@@ -437,7 +407,7 @@ public final class LoadClients implements AutoCloseable {
         public void withdrawn(Publish message, String reason) {
             checker.withdrawn(message.stamp().flow());
             withdrawals.increment();
-            observer.connection(name, "withdrawn", "message", message.stamp().toString(), "reason", reason);
+            observer.connection(id, "withdrawn", "message", message.stamp().toString(), "reason", reason);
         }
 
         @Override
@@ -453,11 +423,11 @@ public final class LoadClients implements AutoCloseable {
                 violated("a wrong RETAIN flag [MQTT-3.3.1-8, MQTT-3.3.1-9]");
             }
             if (qos == 1) {
-                observer.arrivedAtQos1(name, stamp, packetId, dup);
+                observer.arrivedAtQos1(id, stamp, packetId, dup);
             }
             if (receiving.arrived(stamp.flow(), stamp.sequence(), qos, dup)) {
                 timings.record(stamp.dueNanos(), Phase::endToEnd);
-                observer.message(name, "delivered", stamp);
+                observer.message(id, "delivered", stamp);
             } else if (settings.retain()) {
                 violated("a repeated or unknown retained message");
             }
@@ -465,18 +435,18 @@ public final class LoadClients implements AutoCloseable {
 
         @Override
         public void completed(int packetId) {
-            observer.completed(name, packetId);
+            observer.completed(id, packetId);
         }
 
         @Override
         public void answered(long askedNanos) {
-            observer.answered(name, askedNanos);
+            observer.answered(id, askedNanos);
         }
 
         @Override
         public void violated(String how) {
             session.violated(how);
-            observer.connection(name, "violated: " + how);
+            observer.connection(id, "violated: " + how);
         }
     }
 }

@@ -4,12 +4,12 @@ package org.apache.rocketmq.mqtt.bench.load;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.rocketmq.mqtt.bench.load.DeliveryChecker.Receiver;
+import org.apache.rocketmq.mqtt.bench.mqtt.ClientFleet;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
@@ -26,14 +26,12 @@ final class OverloadDevices implements AutoCloseable {
     final LongAdder delivered = new LongAdder();
     final LongAdder failedConnects = new LongAdder();
 
-    private final LongAdder returned = new LongAdder();
     private final LongAccumulator latest = new LongAccumulator(Math::max, 0);
     private final int run = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
     private final ContinuityChecker checker = new ContinuityChecker();
     private final List<Device> devices = new ArrayList<>();
     private final int qos;
     private int disconnectsTaken;
-    private volatile Semaphore connecting = new Semaphore(0);
 
     OverloadDevices(MqttServers servers, Options options) {
         qos = options.number("qos");
@@ -57,32 +55,20 @@ final class OverloadDevices implements AutoCloseable {
     }
 
     /** Connects the devices from this index on, and returns when each has subscribed. */
-    void connect(int first, int atATime) throws InterruptedException {
-        long all = returned.sum() + size() - first;
-        connecting = new Semaphore(atATime);
-        for (Device device : devices.subList(first, size())) {
-            if (!connecting.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                break;
-            }
-            device.leaving = true;
-            device.mqtt.subscribe(device.topic, qos); // most firmware subscribes after each CONNACK
-            device.mqtt.connect();
-        }
-        if (!Pacer.await(PATIENCE_SECONDS, returned::sum, () -> returned.sum() >= all)) {
-            throw new IllegalStateException(all - returned.sum() + " devices could not connect and subscribe");
-        }
+    void connect(int first, int atATime) {
+        ClientFleet.connect(devices.subList(first, size()), atATime);
     }
 
     /** Closes the sockets of the devices from this index on, without DISCONNECT. */
     void breakLinks(int first) {
-        StayingClient.leave(devices.subList(first, size()), false);
+        ClientFleet.breakLinks(devices.subList(first, size()));
     }
 
     /** The first devices take turns; their number is even. */
     void send(int among, long index, long dueNanos) {
         int from = (int) (index % among);
         Device to = devices.get(Math.min(from ^ 1, size() - 1));
-        devices.get(from).mqtt.publish(() -> to.next(dueNanos), 1);
+        devices.get(from).mqtt().publish(() -> to.next(dueNanos), 1);
     }
 
     /** The longest time that a message took, of those that have arrived since the last call. */
@@ -101,7 +87,7 @@ final class OverloadDevices implements AutoCloseable {
 
     @Override
     public void close() {
-        StayingClient.leave(devices, true);
+        ClientFleet.disconnect(devices);
     }
 
     private final class Device extends StayingClient {
@@ -122,17 +108,18 @@ final class OverloadDevices implements AutoCloseable {
         }
 
         @Override
-        public void subscribed(String filter, int granted) {
-            super.subscribed(filter, granted);
-            if (leaving) {
-                leaving = false;
-                returned.increment();
-                connecting.release();
-            }
+        public void connect() {
+            subscribe(topic, qos); // most firmware subscribes after each CONNACK
+            super.connect();
         }
 
         @Override
-        public void failed(String reason) {
+        boolean mustStay() {
+            return isReady() && super.mustStay();
+        }
+
+        @Override
+        protected void onFailed(String reason) {
             failedConnects.increment();
         }
 

@@ -63,7 +63,7 @@ public record OverloadTest() implements Scenario {
             judge("messages", best, overloaded, recover(devices.size(), best / 2));
         }
 
-        void reconnects() throws InterruptedException {
+        void reconnects() {
             int staying = Math.max(2, devices.size() / STAYING_ONE_OF / 2 * 2);
             double best = 0;
             for (int round = 0; round < 2; round++) {
@@ -89,7 +89,7 @@ public record OverloadTest() implements Scenario {
         }
 
         /** Returns the devices that have connected and subscribed in a second. */
-        private double reconnect(String step, int staying, int atATime) throws InterruptedException {
+        private double reconnect(String step, int staying, int atATime) {
             devices.takeLongestMillis();
             Pacer load = load(staying, staying);
             try (load) {

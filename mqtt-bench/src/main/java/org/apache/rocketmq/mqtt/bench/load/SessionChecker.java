@@ -2,10 +2,8 @@
 package org.apache.rocketmq.mqtt.bench.load;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -18,7 +16,6 @@ public final class SessionChecker {
 
     private final String client;
     private final boolean clean;
-    private final Set<String> subscribed = new HashSet<>();
     private final Map<String, Integer> violations = new TreeMap<>();
     private boolean mayBeKnown;
     private int connections;
@@ -49,7 +46,6 @@ public final class SessionChecker {
         if (granted >= REFUSED) {
             violated("subscription refused: " + filter);
         }
-        subscribed.add(filter);
     }
 
     public synchronized void violated(String how) {
@@ -58,11 +54,6 @@ public final class SessionChecker {
 
     public synchronized int connections() {
         return connections;
-    }
-
-    /** Whether it was ever connected, and so many different filters were answered. */
-    public synchronized boolean hasSubscribed(int filters) {
-        return connections > 0 && subscribed.size() == filters;
     }
 
     public synchronized List<String> faults() {

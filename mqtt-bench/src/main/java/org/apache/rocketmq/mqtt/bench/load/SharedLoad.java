@@ -5,14 +5,14 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.bench.load.DeliveryChecker.Receiver;
+import org.apache.rocketmq.mqtt.bench.mqtt.ClientFleet;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
+import org.apache.rocketmq.mqtt.bench.mqtt.FleetClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
-import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
 
 /**
@@ -20,8 +20,6 @@ import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
  * Belongs to the thread of the scenario.
  */
 final class SharedLoad implements AutoCloseable {
-    private static final int SETUP_SECONDS = 60;
-
     private final String name;
     private final String filter;
     private final int qos;
@@ -31,7 +29,6 @@ final class SharedLoad implements AutoCloseable {
     private final Receiver receiver;
     private final List<Member> members;
     private final LongAdder repeated = new LongAdder();
-    private volatile boolean leaving;
 
     /** @param group number of its members; 0: a plain subscriber */
     SharedLoad(Options options, MqttServers servers, int group) {
@@ -62,20 +59,11 @@ final class SharedLoad implements AutoCloseable {
     }
 
     void connectMembers() {
-        leaving = false;
-        members.forEach(member -> member.client.connect());
-        boolean unused = Pacer.await(
-                SETUP_SECONDS,
-                () -> members.stream().allMatch(member -> member.session.hasSubscribed(1))
-                        || members.stream().anyMatch(member -> !member.failure.isEmpty()));
-        members.stream().filter(member -> !member.failure.isEmpty()).findFirst().ifPresent(member -> {
-            throw new IllegalStateException("the " + name + " cannot subscribe to " + filter + ": " + member.failure);
-        });
+        ClientFleet.connect(members, members.size());
     }
 
     void disconnectMembers() {
-        leaving = true;
-        members.stream().map(member -> member.client.disconnect()).toList().forEach(CompletableFuture::join);
+        ClientFleet.disconnect(members);
     }
 
     /** Publishes until this moment, as fast as the messages are delivered. */
@@ -110,41 +98,39 @@ final class SharedLoad implements AutoCloseable {
     }
 
     /** Told by an event loop. */
-    private final class Member implements SessionClient.Listener {
+    private final class Member extends FleetClient<MqttClient> {
         private final SessionChecker session;
-        private final MqttClient client;
         private final LongAdder delivered = new LongAdder();
-        private volatile String failure = "";
 
         Member(MqttServers servers, int index, boolean clean) {
-            Connect connect =
-                    servers.connect(publishers.clientId("member-" + index), LoadClients.KEEP_ALIVE_SECONDS, clean);
+            super(publishers.clientId("member-" + index));
+            Connect connect = servers.connect(id, LoadClients.KEEP_ALIVE_SECONDS, clean);
             session = new SessionChecker(connect.clientId(), clean);
-            client = new MqttClient(servers, index, () -> index, () -> connect, 1, this);
-            client.subscribe(filter, qos);
+            use(new MqttClient(servers, index, () -> index, () -> connect, 1, this));
+            subscribe(filter, qos);
         }
 
         @Override
-        public void connected(boolean sessionPresent) {
+        protected void onConnected(boolean sessionPresent) {
             session.connected(sessionPresent);
         }
 
         @Override
         public void disconnected(String reason) {
-            if (!leaving) {
+            if (!isLeaving()) {
                 violated("connection lost: " + reason);
             }
         }
 
         @Override
-        public void failed(String reason) {
-            failure = reason;
+        protected void onFailed(String reason) {
+            giveUp(reason);
         }
 
         @Override
-        public void subscribed(String subscription, int granted) {
+        protected void onSubscribed(String subscription, int granted) {
             if (granted >= SessionChecker.REFUSED) {
-                failure = "refused with code " + granted;
+                giveUp(filter + " was refused with code " + granted);
             }
             session.subscribed(subscription, granted);
         }

@@ -17,6 +17,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.bench.load.ContinuityChecker.Notice;
 import org.apache.rocketmq.mqtt.bench.load.DeliveryChecker.Receiver;
+import org.apache.rocketmq.mqtt.bench.mqtt.ClientFleet;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
@@ -123,8 +124,8 @@ public final class StayingDevices implements AutoCloseable {
                         .addReceiver(connect.clientId(), connect.clean())
                         .expectAll(flow.number, 2),
                 busy ? Step::ofBusy : Step::ofOthers);
-        device.subscribe(busy && kind % 5 == 0 ? topics + "+" : flow.topic);
-        device.mqtt.handlingFor(busy && kind % 2 == 0 ? DEVICE_HANDLING_MILLIS : 0);
+        device.subscribe(busy && kind % 5 == 0 ? topics + "+" : flow.topic, 2);
+        device.mqtt().handlingFor(busy && kind % 2 == 0 ? DEVICE_HANDLING_MILLIS : 0);
         clients.add(device);
     }
 
@@ -137,8 +138,8 @@ public final class StayingDevices implements AutoCloseable {
                 checker.deliveries.addReceiver("group " + prefix + name, false).expectAll(flow.number, 2);
         for (int i = 0; i < MEMBERS; i++) {
             StayingClient member = new Subscriber(connectOf(name + "-" + i, i), group, Step::ofMembers);
-            member.subscribe((ordered ? "$oshare/" : "$share/") + prefix + name + "/" + flow.topic);
-            member.mqtt.handlingFor(MEMBER_HANDLING_MILLIS);
+            member.subscribe((ordered ? "$oshare/" : "$share/") + prefix + name + "/" + flow.topic, 2);
+            member.mqtt().handlingFor(MEMBER_HANDLING_MILLIS);
             clients.add(member);
         }
     }
@@ -157,21 +158,10 @@ public final class StayingDevices implements AutoCloseable {
 
     /** Returns when all have subscribed. The watcher is last, since an attempt to connect that times out has a will. */
     public void connect() {
-        for (int i = 0; i < clients.size(); i += AT_A_TIME) {
-            connect(clients.subList(i, Math.min(clients.size(), i + AT_A_TIME)));
-        }
-        watcher.subscribe(wills() + "+");
-        watcher.subscribe(OFFLINE_EVENTS);
-        connect(List.of(watcher));
-    }
-
-    private static void connect(List<StayingClient> some) {
-        some.forEach(client -> client.mqtt.connect());
-        for (StayingClient client : some) {
-            if (!client.isReady() && !Pacer.await(SETUP_SECONDS, client::isReady)) {
-                throw new IllegalStateException(client.id + " could not connect and subscribe: " + client.failure());
-            }
-        }
+        ClientFleet.connect(clients, AT_A_TIME);
+        watcher.subscribe(wills() + "+", 2);
+        watcher.subscribe(OFFLINE_EVENTS, 2);
+        ClientFleet.connect(List.of(watcher), 1);
     }
 
     public int connections() {
@@ -231,7 +221,7 @@ public final class StayingDevices implements AutoCloseable {
 
     private void send(Flow flow, long dueNanos) {
         offered.increment();
-        clients.get(flow.publisher).mqtt.publish(() -> next(flow, dueNanos), 1);
+        clients.get(flow.publisher).mqtt().publish(() -> next(flow, dueNanos), 1);
     }
 
     private static Flow pick(List<Flow> flows, long turn) {
@@ -274,7 +264,7 @@ public final class StayingDevices implements AutoCloseable {
         for (Flow flow : ofBusy) {
             StayingClient device = clients.get(flow.publisher);
             checker.dropped(device.id);
-            StayingClient.leave(List.of(device), false);
+            ClientFleet.breakLinks(List.of(device));
         }
         unused = Pacer.await(quietSeconds, checker::noticesDue, () -> checker.noticesDue() == 0);
     }
@@ -294,8 +284,8 @@ public final class StayingDevices implements AutoCloseable {
 
     @Override
     public void close() {
-        StayingClient.leave(List.of(watcher), true);
-        StayingClient.leave(clients, true);
+        ClientFleet.disconnect(List.of(watcher));
+        ClientFleet.disconnect(clients);
     }
 
     private final class Subscriber extends StayingClient {

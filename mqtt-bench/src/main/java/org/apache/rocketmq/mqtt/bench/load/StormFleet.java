@@ -8,15 +8,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
+import org.apache.rocketmq.mqtt.bench.mqtt.ClientFleet;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
+import org.apache.rocketmq.mqtt.bench.mqtt.FleetClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
@@ -75,19 +75,12 @@ final class StormFleet implements AutoCloseable {
     }
 
     void connect(int index) {
-        devices.get(index).mqtt.connect();
+        devices.get(index).connect();
     }
 
     /** Closes all sockets without DISCONNECT. */
     void breakLinks() {
-        leave(false);
-    }
-
-    private void leave(boolean withDisconnect) {
-        devices.stream()
-                .map(device -> device.mqtt.leave(withDisconnect))
-                .toList()
-                .forEach(CompletableFuture::join);
+        ClientFleet.breakLinks(devices);
     }
 
     /** Begins to send one more command to each device. */
@@ -124,7 +117,7 @@ final class StormFleet implements AutoCloseable {
 
     @Override
     public void close() {
-        leave(true);
+        ClientFleet.disconnect(devices);
         sender.mqtt.disconnect().join();
     }
 
@@ -167,28 +160,24 @@ final class StormFleet implements AutoCloseable {
     }
 
     /** Its state belongs to its event loop. */
-    private final class Device implements SessionClient.Listener {
-        final MqttClient mqtt;
+    private final class Device extends FleetClient<MqttClient> {
         private final int index;
         private int node;
         private long nextCommand;
-        private boolean hasSession;
         private boolean isOnline;
-
-        /** Counts answers and ends, so that a timer sees whether one has come. */
-        private int events;
 
         /** Null unless it waits for its PUBACK on this connection. */
         private @Nullable Publish greeting;
 
         Device(int index, @Nullable String user) {
+            super((prefix + index).replace('/', '-'));
             this.index = index;
             node = index;
-            Connect usual = servers.connect((prefix + index).replace('/', '-'), 0, false);
+            Connect usual = servers.connect(id, 0, false);
             String[] login = user == null ? new String[] {usual.user(), usual.password()} : user.split(":", 2);
-            Connect connect = new Connect(usual.clientId(), login[0], login[1], 0, false, state(OFFLINE));
-            mqtt = new MqttClient(servers, index, () -> node, () -> connect, LoadClients.UNLIMITED, this)
-                    .retryingAfter(() -> ThreadLocalRandom.current().nextInt(1_000, 3_000));
+            Connect connect = new Connect(id, login[0], login[1], 0, false, state(OFFLINE));
+            use(new MqttClient(servers, index, () -> node, () -> connect, LoadClients.UNLIMITED, this)
+                    .retryingAfter(() -> ThreadLocalRandom.current().nextInt(1_000, 3_000)));
         }
 
         private Publish state(long value) {
@@ -197,33 +186,26 @@ final class StormFleet implements AutoCloseable {
         }
 
         @Override
-        public void connected(boolean sessionPresent) {
-            if (hasSession && !sessionPresent) {
+        protected void onConnected(boolean sessionPresent) {
+            if (wasAccepted() && !sessionPresent) {
                 fault("session lost [MQTT-3.1.2-4]");
             }
-            hasSession = true;
-            mqtt.subscribe(prefix + "all", 1);
-            mqtt.subscribe(prefix + index + "/cmd", 1);
+            subscribe(prefix + "all", 1);
+            subscribe(prefix + index + "/cmd", 1);
             awaitAnswer();
         }
 
         private void awaitAnswer() {
-            int seen = ++events;
-            Runnable giveUp = () -> {
-                if (events == seen) {
-                    mqtt.move(false);
-                }
-            };
-            var unused = servers.loop(index).schedule(giveUp, MqttServers.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            mqtt().after(MqttServers.TIMEOUT_MILLIS, () -> mqtt().move(false));
         }
 
         @Override
-        public void subscribed(String filter, int granted) {
+        protected void onSubscribed(String filter, int granted) {
             if (granted >= SessionChecker.REFUSED) {
-                mqtt.move(false);
+                mqtt().move(false);
             } else if (filter.endsWith("/cmd") && greeting == null && !isOnline) {
                 greeting = state(ONLINE);
-                mqtt.publish(() -> greeting, 1);
+                mqtt().publish(() -> greeting, 1);
                 awaitAnswer();
             }
         }
@@ -232,7 +214,7 @@ final class StormFleet implements AutoCloseable {
         public void acknowledged(Publish message) {
             if (message.equals(greeting)) {
                 greeting = null;
-                events++;
+                mqtt().cancelTimer();
                 isOnline = true;
                 online.incrementAndGet();
             }
@@ -254,17 +236,17 @@ final class StormFleet implements AutoCloseable {
         @Override
         public void disconnected(String reason) {
             greeting = null;
-            events++;
+            mqtt().cancelTimer();
             if (isOnline) {
                 isOnline = false;
                 online.decrementAndGet();
             } else {
-                failed(reason);
+                onFailed(reason);
             }
         }
 
         @Override
-        public void failed(String reason) {
+        protected void onFailed(String reason) {
             failedAttempts.increment();
             node++;
         }

@@ -5,17 +5,16 @@ import io.netty.buffer.ByteBuf;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
+import org.apache.rocketmq.mqtt.bench.mqtt.FleetClient;
+import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
 
 /** What the subscriber of {@link WillsTest} gets. The flow of a will is the number of its device. Safe for any thread. */
-final class WillArrivals implements SessionClient.Listener {
+final class WillArrivals extends FleetClient<MqttClient> {
     private final int run;
     private final int devices;
     private final BitSet arrived = new BitSet();
     private final Map<String, Integer> faults = new TreeMap<>();
-    private String state = "no answer";
-    private boolean isSubscribed;
     private boolean areDue;
     private long dueNanos;
     private long firstNanos;
@@ -23,23 +22,9 @@ final class WillArrivals implements SessionClient.Listener {
     private int count;
 
     WillArrivals(int run, int devices) {
+        super("the subscriber of the wills");
         this.run = run;
         this.devices = devices;
-    }
-
-    /** @throws IllegalStateException if the subscription is not granted in time */
-    void awaitSubscribed(int seconds) {
-        if (!Pacer.await(seconds, this::isSubscribed)) {
-            throw new IllegalStateException("could not subscribe to the wills: " + state());
-        }
-    }
-
-    private synchronized boolean isSubscribed() {
-        return isSubscribed;
-    }
-
-    private synchronized String state() {
-        return state;
     }
 
     /** The connections of the devices end now. */
@@ -53,14 +38,10 @@ final class WillArrivals implements SessionClient.Listener {
     }
 
     @Override
-    public synchronized void subscribed(String filter, int granted) {
-        isSubscribed = granted < SessionChecker.REFUSED;
-        state = "SUBACK with code " + granted;
-    }
-
-    @Override
-    public synchronized void failed(String reason) {
-        state = reason;
+    protected void onSubscribed(String filter, int granted) {
+        if (granted >= SessionChecker.REFUSED) {
+            giveUp("SUBACK with code " + granted);
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.load;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,6 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
+import org.apache.rocketmq.mqtt.bench.mqtt.ClientFleet;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connection;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
@@ -56,10 +58,9 @@ public record WillsTest() implements Scenario {
     private static WillArrivals subscribe(MqttServers servers, Devices devices, int seconds) {
         WillArrivals wills = new WillArrivals(devices.run(), devices.count());
         Connect connect = servers.connect(devices.clientId("s"), LoadClients.KEEP_ALIVE_SECONDS, true);
-        MqttClient subscriber = new MqttClient(servers, 0, () -> otherNode(servers, 0), () -> connect, 1, wills);
-        subscriber.subscribe(devices.prefix() + "/#", 1);
-        subscriber.connect();
-        wills.awaitSubscribed(seconds);
+        wills.use(new MqttClient(servers, 0, () -> otherNode(servers, 0), () -> connect, 1, wills));
+        wills.subscribe(devices.prefix() + "/#", 1);
+        ClientFleet.connect(List.of(wills), 1, seconds);
         return wills;
     }
 

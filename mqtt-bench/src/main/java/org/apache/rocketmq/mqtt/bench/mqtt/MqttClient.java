@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -38,6 +39,7 @@ public final class MqttClient implements SessionClient, Connection.Listener {
     private boolean accepted;
     private boolean publishing;
     private @Nullable Connection connection;
+    private @Nullable Future<?> timer;
 
     // valid for connection
     private boolean withholding;
@@ -95,6 +97,18 @@ public final class MqttClient implements SessionClient, Connection.Listener {
     public MqttClient over(Supplier<MobileLink> newLinks) {
         links = newLinks;
         return this;
+    }
+
+    /** Replaces the one timer with which its user gives up waiting. Only on the event loop. */
+    public void after(long millis, Runnable task) {
+        cancelTimer();
+        timer = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+    }
+
+    public void cancelTimer() {
+        if (timer != null) {
+            timer.cancel(false);
+        }
     }
 
     private void handle(Runnable acknowledgement) {

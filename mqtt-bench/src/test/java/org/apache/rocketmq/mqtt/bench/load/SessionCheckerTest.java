@@ -19,7 +19,6 @@ class SessionCheckerTest {
         SessionChecker checker = connected(false, false, true, true);
         checker.subscribed("a/+", 1);
         checker.subscribed("a/+", 1);
-        assertThat(checker.hasSubscribed(1)).isTrue();
         assertThat(checker.faults()).isEmpty();
         assertThat(connected(true, false, false).faults()).isEmpty();
     }
