@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.load.Scenario;
 import org.apache.rocketmq.mqtt.bench.load.Timings.Phase;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
+import org.apache.rocketmq.mqtt.common.rules.WillRules;
 
 /** A cluster under load, and faults by a schedule. */
 public final class FaultTest implements Scenario {
@@ -156,7 +157,7 @@ public final class FaultTest implements Scenario {
         run.groups.finish(options.number("quiet"), report);
         features.finish(options.number("quiet"), report);
         injector.describe(report);
-        Duration silence = Duration.ofMillis(Scene.KEEP_ALIVE_SECONDS * 1_500L);
+        Duration silence = WillRules.silence(Scene.KEEP_ALIVE_SECONDS);
         WillChecker.Times times =
                 new WillChecker.Times(Scene.LEASE, silence, Duration.ofSeconds(options.number("will-margin")), warm);
         run.wills.describe(

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.rules.ReceiptRules;
+import org.apache.rocketmq.mqtt.common.rules.ReceiptRules.Device;
 
 /** Checks that each acknowledged command gets its receipt, and none a false one. Safe for any thread; it keeps each command. */
 final class ReceiptChecker extends FeatureChecker {
@@ -18,28 +20,6 @@ final class ReceiptChecker extends FeatureChecker {
     static final String WRONG = "receipts with a wrong result";
     static final String UNKNOWN = "receipts for a command that was never sent";
     static final String UNANSWERED = "commands never acknowledged";
-
-    private static final String ACKNOWLEDGED = "acknowledged";
-
-    /** Where a command goes. */
-    enum Device {
-        /** A persistent session that acknowledges all it gets. */
-        PRESENT(ACKNOWLEDGED),
-        /** A persistent session that stays away. Its commands expire. */
-        ABSENT("expired"),
-        UNKNOWN("undelivered no_receiver");
-
-        /** Result and reason of the receipt that is due. */
-        private final String outcome;
-
-        Device(String outcome) {
-            this.outcome = outcome;
-        }
-
-        String count() {
-            return "receipts_" + outcome.replace(' ', '_');
-        }
-    }
 
     private static final class Command {
         final Device device;
@@ -56,7 +36,7 @@ final class ReceiptChecker extends FeatureChecker {
 
         /** Also if the gateway has refused it, but the device has it. */
         boolean isOpen() {
-            return !answered || ((accepted || delivered) && !outcomes.contains(device.outcome));
+            return !answered || ((accepted || delivered) && !outcomes.contains(device.due));
         }
 
         Finding finding(String what, String reference) {
@@ -105,11 +85,10 @@ final class ReceiptChecker extends FeatureChecker {
             count("repeated_receipts");
             return;
         }
-        count("receipts_" + outcome.replace(' ', '_'));
-        boolean isOfDeadline = command.device == Device.PRESENT && outcome.equals("undelivered timeout");
-        if (result.equals(ACKNOWLEDGED) && !command.delivered) {
+        count(countOf(outcome));
+        if (ReceiptRules.isFalse(result, command.delivered)) {
             findings.add(command.finding(FALSE, reference));
-        } else if (!outcome.equals(command.device.outcome) && !isOfDeadline) {
+        } else if (!command.device.allows(outcome)) {
             findings.add(command.finding(WRONG, reference));
         }
     }
@@ -133,6 +112,10 @@ final class ReceiptChecker extends FeatureChecker {
 
     @Override
     public List<String> needed() {
-        return Stream.of(Device.values()).map(Device::count).toList();
+        return Stream.of(Device.values()).map(device -> countOf(device.due)).toList();
+    }
+
+    private static String countOf(String outcome) {
+        return "receipts_" + outcome.replace(' ', '_');
     }
 }

@@ -10,6 +10,7 @@ import java.util.Objects;
 import org.apache.rocketmq.mqtt.bench.load.AdminApi;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
+import org.apache.rocketmq.mqtt.common.rules.ReceiptRules;
 
 /** A client that sends commands and asks for receipts, the devices, and a client that reads the receipts. */
 final class ReceiptLoad implements FeatureLoad {
@@ -18,12 +19,12 @@ final class ReceiptLoad implements FeatureLoad {
     private static final int EXPIRY_SECONDS = 5;
 
     /** Their number is odd, so that each gets both QoS. */
-    private static final List<ReceiptChecker.Device> TURNS = List.of(
-            ReceiptChecker.Device.PRESENT,
-            ReceiptChecker.Device.ABSENT,
-            ReceiptChecker.Device.PRESENT,
-            ReceiptChecker.Device.UNKNOWN,
-            ReceiptChecker.Device.PRESENT);
+    private static final List<ReceiptRules.Device> TURNS = List.of(
+            ReceiptRules.Device.PRESENT,
+            ReceiptRules.Device.ABSENT,
+            ReceiptRules.Device.PRESENT,
+            ReceiptRules.Device.UNKNOWN,
+            ReceiptRules.Device.PRESENT);
 
     private final Scene scene;
     private final RovingClients clients;
@@ -36,7 +37,7 @@ final class ReceiptLoad implements FeatureLoad {
         this.sender = new Sender();
     }
 
-    private static String clientId(ReceiptChecker.Device device) {
+    private static String clientId(ReceiptRules.Device device) {
         return "device-" + device.name().toLowerCase(Locale.ROOT);
     }
 
@@ -44,7 +45,7 @@ final class ReceiptLoad implements FeatureLoad {
     public void start() {
         RovingClient present = new PresentDevice();
         RovingClient absent =
-                new RovingClient(scene, clientId(ReceiptChecker.Device.ABSENT), false, RovingClient.Version.MQTT_3);
+                new RovingClient(scene, clientId(ReceiptRules.Device.ABSENT), false, RovingClient.Version.MQTT_3);
         clients.addAndAwait(absent, present, new Watcher(), sender);
         absent.mqtt.disconnect().join();
         present.keepMoving();
@@ -57,11 +58,11 @@ final class ReceiptLoad implements FeatureLoad {
     }
 
     private Publish command(long index) {
-        ReceiptChecker.Device device = TURNS.get((int) (index % TURNS.size()));
+        ReceiptRules.Device device = TURNS.get((int) (index % TURNS.size()));
         Stamp stamp = new Stamp(0, 0, index, System.nanoTime());
         String reference = Long.toString(index);
         checker.sent(reference, device, stamp.dueNanos());
-        int expiry = device == ReceiptChecker.Device.ABSENT ? EXPIRY_SECONDS : 0;
+        int expiry = device == ReceiptRules.Device.ABSENT ? EXPIRY_SECONDS : 0;
         return new Publish(
                 "commands/p2p/" + clientId(device),
                 1 + (int) (index % 2),
@@ -96,7 +97,7 @@ final class ReceiptLoad implements FeatureLoad {
 
     private final class PresentDevice extends RovingClient {
         PresentDevice() {
-            super(scene, clientId(ReceiptChecker.Device.PRESENT), false, Version.BOTH);
+            super(scene, clientId(ReceiptRules.Device.PRESENT), false, Version.BOTH);
         }
 
         @Override

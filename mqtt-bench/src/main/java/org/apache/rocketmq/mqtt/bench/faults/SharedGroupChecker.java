@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.bench.load.DeliveryChecker.Reordering;
+import org.apache.rocketmq.mqtt.common.rules.GroupRules;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,7 +173,7 @@ final class SharedGroupChecker {
         Delivery before = message.deliveries.get(message.deliveries.size() - 1);
         if (message.copies > 0) {
             message.copies--;
-        } else if (qos == 1) { // at QoS 2, nothing excuses a repetition
+        } else if (GroupRules.givesOutAgain(qos)) { // else nothing excuses a repetition
             String what = "messages delivered again without the end of a connection";
             suspicions.add(new Suspicion(violation(what, before, again), null, before.nanos, again.nanos));
         }
@@ -219,7 +220,7 @@ final class SharedGroupChecker {
     /** Its messages of QoS 1 go to other members, and those of QoS 2 stay with its session [MQTT5-4.8.2-4]. */
     synchronized void connectionEnded(String client, long nanos) {
         connectionEnds.add(nanos);
-        if (qos == 1) {
+        if (GroupRules.givesOutAgain(qos)) {
             inFlight.remove(client);
         }
     }
@@ -228,7 +229,7 @@ final class SharedGroupChecker {
     synchronized void sessionEnded(String client, long nanos) {
         sessionEnds.add(nanos);
         Map<Integer, Delivery> held = inFlight.remove(client);
-        if (held != null && qos == 2) {
+        if (held != null && !GroupRules.givesOutAgain(qos)) {
             held.values().forEach(delivery -> finish(delivery.message));
         }
     }
@@ -271,7 +272,7 @@ final class SharedGroupChecker {
                 violations.add(repeated("acknowledged messages that a member got, but did not complete", message));
             }
         });
-        if (qos == 2) {
+        if (!GroupRules.givesOutAgain(qos)) {
             removeEndedWithSessions(lost);
             messages().filter(message -> message.deliveries.size() > 1).forEach(message -> {
                 String what = message.completions() > 1

@@ -13,6 +13,8 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.bench.load.DeliveryChecker;
 import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
+import org.apache.rocketmq.mqtt.common.rules.WillRules.Cause;
+import org.apache.rocketmq.mqtt.common.rules.WillRules.End;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,18 +22,6 @@ import org.jspecify.annotations.Nullable;
  * Each attempt to connect has a will of its own. Safe for any thread.
  */
 final class WillChecker {
-    /** How an attempt to connect ended, as far as the client can know. */
-    enum End {
-        /** The server has read the DISCONNECT: the will must not be published [MQTT-3.1.2-10]. */
-        DISCONNECTED,
-        /** No DISCONNECT was sent: the will must be published [MQTT-3.1.2-8]. */
-        DIED,
-        /** A DISCONNECT may have been lost, or the CONNECT was perhaps not read. */
-        UNKNOWN,
-        /** It has not ended. */
-        NONE
-    }
-
     /** The will of one attempt to connect to a gateway. */
     static final class Will {
         final Stamp stamp;
@@ -121,22 +111,6 @@ final class WillChecker {
                     wills.stream().filter(will -> will.end == end).count());
         }
         wills.stream().filter(will -> will.end == End.NONE).forEach(will -> ended(will, End.NONE, 0, 0));
-    }
-
-    /** Why a connection ended without DISCONNECT. */
-    enum Cause {
-        /** The will is due when the lease of the gateway is over. */
-        GATEWAY_KILLED("gateway killed"),
-        /** The gateway could see the end: the will is due at once. */
-        SEEN("connection ended"),
-        /** The way to the gateway was silent or slow: the will is due when the keep-alive is over. */
-        UNSEEN("connection silent");
-
-        private final String text;
-
-        Cause(String text) {
-            this.text = text;
-        }
     }
 
     /**
@@ -242,12 +216,9 @@ final class WillChecker {
         }
 
         private long allowed(Cause cause) {
-            Duration time = switch (cause) {
-                case GATEWAY_KILLED -> times.lease;
-                case SEEN -> Duration.ZERO;
-                case UNSEEN -> times.silence;
-            };
-            return time.plus(times.margin).toNanos();
+            return cause.noticedAfter(times.lease, times.silence)
+                    .plus(times.margin)
+                    .toNanos();
         }
     }
 }

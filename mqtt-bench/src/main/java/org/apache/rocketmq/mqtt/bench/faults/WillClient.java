@@ -2,11 +2,11 @@
 package org.apache.rocketmq.mqtt.bench.faults;
 
 import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.mqtt.bench.faults.WillChecker.End;
 import org.apache.rocketmq.mqtt.bench.load.LoadClients;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connection;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
+import org.apache.rocketmq.mqtt.common.rules.WillRules.End;
 
 /**
  * Connects again and again, each time with a new client id and a new will to any gateway, and ends the connection with or
@@ -77,14 +77,8 @@ record WillClient(Scene scene, LoadClients clients, WillChecker wills, int flow)
 
         /** The server has read the DISCONNECT if it closed the connection and there was no fault that could have. */
         private End end(boolean byServer, long now) {
-            if (accepted == 0) {
-                return End.UNKNOWN;
-            }
-            if (disconnected == 0) {
-                return End.DIED;
-            }
             boolean sure = byServer && !scene.hadUnplannedFault(disconnected - CALM_NANOS, now);
-            return sure ? End.DISCONNECTED : End.UNKNOWN;
+            return End.of(accepted != 0, disconnected != 0, sure);
         }
     }
 }

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
+import org.apache.rocketmq.mqtt.common.rules.WillRules;
+import org.apache.rocketmq.mqtt.common.rules.WillRules.End;
 
 /**
  * Checks that only a device or the kill of its node ends a connection, and that each connection's will is published once and in time if its link broke or its node was killed,
@@ -26,15 +28,21 @@ final class ConnectionChecker {
     private static final int LEASE_SECONDS = 10;
 
     private enum State {
-        HEALTHY,
-        LEAVING,
-        BROKEN,
+        HEALTHY(End.NONE),
+        LEAVING(End.DISCONNECTED),
+        BROKEN(End.DIED),
         /** Its node was killed. */
-        CRASHED,
+        CRASHED(End.DIED),
         /** The node was killed or away, and may not have read the CONNECT or the DISCONNECT. */
-        UNKNOWN,
+        UNKNOWN(End.UNKNOWN),
         /** The server has ended it, which is a finding with or without a will. */
-        FAILED
+        FAILED(End.UNKNOWN);
+
+        private final End end;
+
+        State(End end) {
+            this.end = end;
+        }
     }
 
     /** One attempt to connect. */
@@ -94,7 +102,7 @@ final class ConnectionChecker {
     /** The link breaks, so the keep-alive will expire [MQTT-3.1.2-8, MQTT-3.1.2-24]. */
     synchronized void broken(Attempt attempt, int keepAliveSeconds, long nowNanos) {
         attempt.state = State.BROKEN;
-        expectWill(attempt, nowNanos, keepAliveSeconds * 3L / 2);
+        expectWill(attempt, nowNanos, WillRules.silence(keepAliveSeconds).toSeconds());
     }
 
     private void expectWill(Attempt attempt, long nowNanos, long seconds) {
@@ -137,7 +145,7 @@ final class ConnectionChecker {
         boolean isCrashUnnoticed = !attempt.over && attempt.link.isHit();
         if (attempt.published) {
             history.finding(attempt.device, REPEATED_WILL, attempt.toString());
-        } else if (!isCrashUnnoticed && (attempt.state == State.HEALTHY || attempt.state == State.LEAVING)) {
+        } else if (!isCrashUnnoticed && attempt.state.end.forbidsWill()) {
             history.finding(attempt.device, FORBIDDEN_WILL, attempt.toString());
         }
         attempt.published = true;

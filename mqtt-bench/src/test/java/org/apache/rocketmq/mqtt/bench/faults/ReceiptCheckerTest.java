@@ -6,18 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.bench.load.Report;
+import org.apache.rocketmq.mqtt.common.rules.ReceiptRules;
 import org.junit.jupiter.api.Test;
 
 class ReceiptCheckerTest {
     private final ReceiptChecker checker = new ReceiptChecker();
 
-    private void send(String reference, ReceiptChecker.Device device) {
+    private void send(String reference, ReceiptRules.Device device) {
         checker.sent(reference, device, 0);
         checker.answered(reference, true);
     }
 
     private void deliver(String reference) {
-        send(reference, ReceiptChecker.Device.PRESENT);
+        send(reference, ReceiptRules.Device.PRESENT);
         assertThat(checker.delivered(reference)).isTrue();
     }
 
@@ -31,11 +32,11 @@ class ReceiptCheckerTest {
         checker.receipt("a", "undelivered", "timeout", 1);
         checker.receipt("a", "acknowledged", "", 2);
         checker.receipt("a", "acknowledged", "", 3);
-        send("b", ReceiptChecker.Device.ABSENT);
+        send("b", ReceiptRules.Device.ABSENT);
         checker.receipt("b", "expired", "", 4);
-        send("c", ReceiptChecker.Device.UNKNOWN);
+        send("c", ReceiptRules.Device.UNKNOWN);
         checker.receipt("c", "undelivered", "no_receiver", 5);
-        checker.sent("refused", ReceiptChecker.Device.PRESENT, 6);
+        checker.sent("refused", ReceiptRules.Device.PRESENT, 6);
         checker.answered("refused", false);
         Report report = new Report("faults");
         checker.describe("receipts", report);
@@ -52,7 +53,7 @@ class ReceiptCheckerTest {
 
     @Test
     void findsAMissingReceipt() {
-        Stream.of(ReceiptChecker.Device.values()).forEach(device -> send(device.name(), device));
+        Stream.of(ReceiptRules.Device.values()).forEach(device -> send(device.name(), device));
         assertThat(found()).hasSize(3).containsOnly(ReceiptChecker.MISSING);
         assertThat(checker.isComplete()).isFalse();
     }
@@ -66,7 +67,7 @@ class ReceiptCheckerTest {
 
     @Test
     void findsAcknowledgedBeforeTheDeviceHasTheCommand() {
-        send("a", ReceiptChecker.Device.PRESENT);
+        send("a", ReceiptRules.Device.PRESENT);
         checker.receipt("a", "acknowledged", "", 1);
         assertThat(checker.delivered("a")).isTrue();
         assertThat(found()).containsExactly(ReceiptChecker.FALSE);
@@ -74,7 +75,7 @@ class ReceiptCheckerTest {
 
     @Test
     void findsAcknowledgedOfADeviceThatStaysAway() {
-        send("a", ReceiptChecker.Device.ABSENT);
+        send("a", ReceiptRules.Device.ABSENT);
         assertThat(checker.delivered("a")).isFalse();
         checker.receipt("a", "expired", "", 1);
         checker.receipt("a", "acknowledged", "", 2);
@@ -92,7 +93,7 @@ class ReceiptCheckerTest {
     @Test
     void findsAReceiptWithoutACommandAndACommandWithoutAnAnswer() {
         checker.receipt("a", "expired", "", 1);
-        checker.sent("b", ReceiptChecker.Device.PRESENT, 2);
+        checker.sent("b", ReceiptRules.Device.PRESENT, 2);
         assertThat(found()).containsExactly(ReceiptChecker.UNKNOWN, ReceiptChecker.UNANSWERED);
     }
 }

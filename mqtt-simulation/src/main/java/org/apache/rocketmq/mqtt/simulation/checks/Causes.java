@@ -18,6 +18,7 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.rules.WillRules;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
@@ -201,7 +202,7 @@ record Causes(History history, Limits limits, Disturbances faults) {
 
     /** The time without packets after which the server ends a connection [MQTT-3.1.2-24]. */
     static long silence(Connection connection) {
-        return connection.client.keepAliveSeconds() * SECOND * 3 / 2;
+        return WillRules.silence(connection.client.keepAliveSeconds()).toNanos();
     }
 
     long lease() {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.rules.GroupRules;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
@@ -54,7 +55,9 @@ record GroupCheck(History history, Excuses excuses, Verdict verdict) {
                     && LossCheck.follows(message, founder)) {
                 verdict.await(
                         subject + "-lost",
-                        deliveries.stream().anyMatch(delivery -> delivery.qos == 2 || delivery.acknowledged != NEVER),
+                        deliveries.stream()
+                                .anyMatch(delivery ->
+                                        !GroupRules.givesOutAgain(delivery.qos) || delivery.acknowledged != NEVER),
                         () -> excuses.losses().groupLoss(message, members),
                         () -> "No consumer of " + founder.filter + " could acknowledge " + message);
             }
@@ -92,7 +95,7 @@ record GroupCheck(History history, Excuses excuses, Verdict verdict) {
 
     private void repeat(String subject, Delivery first, Delivery second) {
         // A member that reads late can see its copy after the member that got the message in its place.
-        boolean returned = first.qos < 2
+        boolean returned = GroupRules.givesOutAgain(first.qos)
                 && Stream.of(first, second)
                         .anyMatch(delivery ->
                                 delivery.isRequeued() || (!delivery.isConfirmed() && delivery.connection.end != null));

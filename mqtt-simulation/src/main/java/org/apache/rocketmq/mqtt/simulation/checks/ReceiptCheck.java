@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.simulation.checks;
 
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 
+import org.apache.rocketmq.mqtt.common.rules.ReceiptRules;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
@@ -34,12 +35,11 @@ record ReceiptCheck(History history, Excuses excuses, Verdict verdict) {
             }
         }
         for (Receipt receipt : message.receipts) {
+            boolean had = message.deliveries.stream()
+                    .anyMatch(delivery -> confirms(receipt, delivery) && delivery.acknowledged < receipt.at());
             verdict.check(
                     "false-receipt",
-                    !receipt.isAcknowledged()
-                            || message.deliveries.stream()
-                                    .anyMatch(delivery ->
-                                            confirms(receipt, delivery) && delivery.acknowledged < receipt.at()),
+                    !ReceiptRules.isFalse(receipt.result(), had),
                     () -> message + " has a receipt of " + receipt.client() + ", which had not acknowledged it");
         }
     }

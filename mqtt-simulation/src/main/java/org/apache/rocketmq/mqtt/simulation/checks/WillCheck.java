@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.rules.WillRules.End;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
@@ -45,18 +46,16 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
                 + (connection.end == null
                         ? " is alive"
                         : " ended (" + connection.end + ") at " + Times.text(connection.ended));
-        if (connection.end == null) {
+        End end = connection.end == null
+                ? End.NONE
+                : End.of(true, connection.end == Connection.End.DISCONNECTED, !connection.mayBeOvertaken());
+        if (end == End.NONE) {
             verdict.await("false-will", stored == NEVER, Optional::empty, published);
-            return;
+        } else if (end.forbidsWill()) {
+            verdict.check(
+                    "false-will", stored == NEVER, () -> excuses.connections().endUnseen(connection), published);
         }
-        if (connection.end == Connection.End.DISCONNECTED) {
-            if (!connection.mayBeOvertaken()) {
-                verdict.check(
-                        "false-will",
-                        stored == NEVER,
-                        () -> excuses.connections().endUnseen(connection),
-                        published);
-            }
+        if (end != End.DIED) {
             return;
         }
         if (isOutdated(connection, will)) {
