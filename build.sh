@@ -37,7 +37,7 @@ if [ "$PART" = gateway ]; then
     SOURCES='conf docs/example distribution/bin' MODULES='mqtt-common mqtt-embedded mqtt-ds mqtt-cs mqtt-amqp mqtt-meta mqtt-api mqtt-example distribution'
 elif [ "$PART" = simulation ]; then
     MODULE=mqtt-simulation FULL='mqtt-simulation/target/mqtt-simulation-*.jar' RESULT=mqtt-simulation/target
-    SOURCES='' MODULES='mqtt-common mqtt-ds mqtt-cs mqtt-amqp mqtt-meta mqtt-api distribution mqtt-simulation'
+    SOURCES=mqtt-common/src/test MODULES='mqtt-common mqtt-ds mqtt-cs mqtt-amqp mqtt-meta mqtt-api distribution mqtt-simulation'
 else
     MODULE=mqtt-bench FULL='mqtt-bench/target/mqtt-bench-*.jar' RESULT=mqtt-bench/target
     SOURCES=mqtt-common/src/test MODULES='mqtt-common mqtt-ds mqtt-cs mqtt-meta mqtt-bench'
