@@ -8,9 +8,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.compat.Features;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
@@ -64,7 +64,7 @@ final class ClusterNode implements AutoCloseable {
     private volatile @Nullable LocalMember member;
     private volatile NodeSearch.Role role = new NodeSearch.Unknown("the names of clusterNodes are looked up");
     private volatile Meters meters;
-    private volatile Set<Feature> features = Set.of();
+    private volatile Features features = new Features(Set.of());
 
     /** Why the gateway has not started although the metadata answers; null while the start waits for the members. */
     private volatile @Nullable Hindrance hindrance;
@@ -153,10 +153,10 @@ final class ClusterNode implements AutoCloseable {
     }
 
     /** Nodes cannot be upgraded "members first", so a gateway offers only what the running members can apply. */
-    private Set<Feature> commonFeatures(GroupSurvey.Result found) {
+    private Features commonFeatures(GroupSurvey.Result found) {
         try {
-            Set<Feature> common = survey.commonFeatures(found);
-            if (common.size() < Feature.values().length) {
+            Features common = survey.commonFeatures(found);
+            if (!common.equals(Features.ALL)) {
                 LOG.warn("a member has an earlier release: for the new formats, restart this node after the upgrade");
             }
             return common;

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.apache.rocketmq.mqtt.common.structure.ClassGraph;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The rules for packages and classes inside a module. Those between modules are in style/import-control.xml. */
 final class StructureTest {
@@ -20,9 +20,8 @@ final class StructureTest {
             // Plug-ins use DataServer, EventPublisher and Gateways, so these cannot move.
             "mqtt-ds", List.of("packages ds ds.event"));
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
+    static List<String> modules() {
+        return List.of(
                 "mqtt-common",
                 "mqtt-embedded",
                 "mqtt-ds",
@@ -31,10 +30,26 @@ final class StructureTest {
                 "mqtt-meta",
                 "mqtt-api",
                 "mqtt-example",
-                "distribution"
-            })
+                "distribution");
+    }
+
+    @ParameterizedTest
+    @MethodSource("modules")
     void hasNoPackageCycleAndNoCycleOfMoreThanFiveClasses(String module) throws Exception {
         assertThat(graphOf(module).cycles()).containsExactlyInAnyOrderElementsOf(KNOWN.getOrDefault(module, List.of()));
+    }
+
+    /** The state and its members must apply the entries of every format, and the nodes only tell the features. */
+    @ParameterizedTest
+    @MethodSource("modules")
+    void onlyCompatPackagesAskForAFeature(String module) throws Exception {
+        assertThat(graphOf(module).usersOf("common.port.internal.Feature"))
+                .filteredOn(user -> !user.matches(".*\\.compat\\..*|meta\\.(state|member)\\..*"))
+                .isSubsetOf(
+                        "common.port.Nodes",
+                        "common.port.LoneNode",
+                        "common.port.SingleNode",
+                        "meta.client.lease.MetaNodes");
     }
 
     /** Another protocol can then use these packages as they are. */

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.compat.Features;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -24,7 +25,6 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
@@ -238,7 +238,7 @@ final class MembershipAdminTest {
 
         awaitStored(10, a, b, c);
         GroupSurvey survey = new GroupSurvey(List.of(a, b, c), tls, Host.system());
-        assertThat(survey.commonFeatures(survey.run())).containsExactly(Feature.values());
+        assertThat(survey.commonFeatures(survey.run())).isEqualTo(Features.ALL);
         TlsFiles wrong = SecretCertificate.write(directory.resolve("wrong"), "another secret", List.of(a));
         assertThat(new GroupSurvey(List.of(a), wrong, Host.system()).run().silent())
                 .containsExactly(a);

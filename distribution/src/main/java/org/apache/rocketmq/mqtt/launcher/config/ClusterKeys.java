@@ -5,7 +5,6 @@ import static org.apache.rocketmq.mqtt.launcher.config.ConfigFile.SERVICE;
 
 import java.time.Duration;
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
 
 /** How several gateways work together. */
@@ -91,9 +90,4 @@ final class ClusterKeys {
             .key("refuseExampleSecrets", "false", Syntax.flag())
             .describe(
                     "Whether a secret from an example, such as `change-me`, stops the start; the shipped `conf/service.conf` sets `true`, which is also the default with `clusterNodes`.");
-
-    /** @param release a value of {@link #COMPATIBLE_WITH} */
-    static boolean isBeforeFormat4(String release) {
-        return !Feature.compatibleWith(release).contains(Feature.FLEETS);
-    }
 }

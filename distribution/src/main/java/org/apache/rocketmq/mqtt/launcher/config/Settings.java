@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.compat.Features;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
@@ -180,7 +181,7 @@ public record Settings(
 
         /** Whether only formats of a release before 2.0.0 are used. */
         public boolean holdsFeatures() {
-            return ClusterKeys.isBeforeFormat4(compatibleWith);
+            return Features.compatibleWith(compatibleWith).isBeforeFormat4();
         }
 
         public boolean isInside() {
@@ -297,7 +298,7 @@ public record Settings(
                     ClusterKeys.META_MEMBERS, "the members, because of " + checked.setting(ClusterKeys.META_GROUPS));
         }
         String release = checked.get(ClusterKeys.COMPATIBLE_WITH);
-        if (ClusterKeys.isBeforeFormat4(release)) {
+        if (Features.compatibleWith(release).isBeforeFormat4()) {
             checked.fault(ClusterKeys.COMPATIBLE_WITH, release, "none or 4, because of metaGroups");
         }
     }

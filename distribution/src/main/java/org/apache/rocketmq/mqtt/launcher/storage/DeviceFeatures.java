@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.api.ApiPorts;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogCounter;
+import org.apache.rocketmq.mqtt.common.internal.compat.ClusterFormats;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.forward.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
@@ -29,7 +30,6 @@ import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -94,7 +94,7 @@ public final class DeviceFeatures {
         Replays replays = storage.replays();
         forwards = new StoredForwards(parts.bookmarks);
 
-        ReplyProofs replies = new ReplyProofs(() -> parts.gateways.nodes().allSupport(Feature.FLEETS), parts.host);
+        ReplyProofs replies = new ReplyProofs(new ClusterFormats(parts.gateways.nodes())::hasFormat4, parts.host);
         LateChecks rights = new LateChecks(
                 new Permissions(parts.host, limits, access.authorizer(), replies, access.events(), parts.meters),
                 access.authenticator(),

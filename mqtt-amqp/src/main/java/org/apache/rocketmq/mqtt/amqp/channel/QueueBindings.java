@@ -7,14 +7,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
+import org.apache.rocketmq.mqtt.amqp.compat.EarlierBindings;
 import org.apache.rocketmq.mqtt.amqp.topology.Exchanges;
 import org.apache.rocketmq.mqtt.amqp.topology.Topology;
 import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
 import org.apache.rocketmq.mqtt.common.internal.queue.BindingGraph;
 import org.apache.rocketmq.mqtt.common.internal.queue.NamedQueues.Status;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
 import org.apache.rocketmq.mqtt.cs.group.QueueRequest;
 import org.jspecify.annotations.Nullable;
@@ -28,10 +27,8 @@ import org.jspecify.annotations.Nullable;
 record QueueBindings(Queues queues, Exchanges exchanges) {
 
     CompletionStage<Void> bind(Topology topology, String name, Binding asked) {
-        if (!exchanges.hasConditions() && (!asked.isExact() || topology.isListed(asked.source()))) {
-            throw ReplyCode.PRECONDITION_FAILED.because("this kind of binding is " + Formats.NOT_YET);
-        }
-        Binding binding = exchanges.hasConditions() ? queues.access.limited(asked) : Binding.of(asked.filter());
+        Binding binding =
+                exchanges.hasConditions() ? queues.access.limited(asked) : EarlierBindings.filterOf(topology, asked);
         BindingGraph.filtersOf(topology.waysTo(List.of(binding))).forEach(queues.access::bind);
         return queues.require(name)
                 .thenCompose(found -> change(name, found, ways -> with(binding, ways)))
@@ -101,7 +98,7 @@ record QueueBindings(Queues queues, Exchanges exchanges) {
             }
             // An empty request waits for an equal one of another client, which the gateways may not know yet.
             return queues.member(name)
-                    .ask(hasConditions ? request : firstStepOf(request))
+                    .ask(hasConditions ? request : EarlierBindings.firstStepOf(request, queues.tenant))
                     .thenCompose(answer -> {
                         if (answer.result() == Result.OVER_LIMIT) {
                             throw ReplyCode.PRECONDITION_FAILED.because("too many bindings of queue '" + name
@@ -110,18 +107,5 @@ record QueueBindings(Queues queues, Exchanges exchanges) {
                         return change(name, answer.status(), edit, answer.result() != Result.CHANGED);
                     });
         });
-    }
-
-    /** Earlier releases know only filters, and change one at a time. */
-    private QueueRequest firstStepOf(QueueRequest.Rebind request) {
-        if (request.added().isEmpty()) {
-            return new QueueRequest.Unbind(
-                    queues.tenant.qualify(request.removed().get(0).filter()));
-        }
-        Binding added = request.added().get(0);
-        if (!added.equals(Binding.of(added.filter()))) {
-            throw new GatewayException(GatewayException.Category.RETRY, "links of exchanges are " + Formats.NOT_YET);
-        }
-        return new QueueRequest.Bind(queues.tenant.qualify(added.filter()));
     }
 }

@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.rocketmq.mqtt.api.cluster.FrontCensus.Report;
 import org.apache.rocketmq.mqtt.api.cluster.StoredFronts.Row;
 import org.apache.rocketmq.mqtt.api.cluster.StoredFronts.Rows;
+import org.apache.rocketmq.mqtt.common.internal.compat.ClusterFormats;
 import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks;
 import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Survey;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -133,7 +133,7 @@ public final class FrontWatch {
     }
 
     private CompletionStage<Fronts> update(@Nullable Rows read, FrontCensus census, int attempts) {
-        boolean mayStore = calls.nodes().allSupport(Feature.FLEETS);
+        boolean mayStore = new ClusterFormats(calls.nodes()).hasFormat4();
         Map<String, Row> next = census.update(
                 read == null ? lastRows : read.rows(), calls.host().millis());
         lastRows = mayStore ? next : Map.of();

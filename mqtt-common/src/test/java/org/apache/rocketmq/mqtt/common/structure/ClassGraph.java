@@ -134,6 +134,14 @@ public final class ClassGraph {
                 .toList();
     }
 
+    /** The other classes that use a class. */
+    public List<String> usersOf(String used) {
+        return uses.keySet().stream()
+                .filter(user ->
+                        !user.equals(used) && uses.getOrDefault(user, Set.of()).contains(used))
+                .toList();
+    }
+
     private String family(String name) {
         String next = families.get(name);
         return next == null ? name : family(next);

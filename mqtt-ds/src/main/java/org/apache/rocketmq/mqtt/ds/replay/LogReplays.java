@@ -15,6 +15,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.compat.ClusterFormats;
 import org.apache.rocketmq.mqtt.common.internal.host.FairShares;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
@@ -27,7 +28,6 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -108,7 +108,7 @@ public final class LogReplays implements Replays, AutoCloseable {
     public CompletionStage<ReplayPosition> start(TopicFilter topics, String from) {
         if (!allSupport.getAsBoolean()) {
             return CompletableFuture.failedStage(
-                    new GatewayException(Category.REFUSED, "replays are " + Feature.NOT_YET));
+                    new GatewayException(Category.REFUSED, "replays are " + ClusterFormats.NOT_YET));
         }
         ReplayPosition wanted =
                 ReplayPosition.parse(from, context.cluster.host().millis());

@@ -351,12 +351,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         encoded.properties().putAll(properties);
         SenderKey sender =
                 new SenderKey(Namespaces.topicFor(message.topic(), settings.retryTopic()), message.topic(), client);
-        Publication copy = new Publication(
-                message,
-                List.of(senders.prepare(sender, encoded, List.of(target), null)),
-                null,
-                null,
-                new CompletableFuture<>());
+        Publication copy = Publication.alone(message, senders.prepare(sender, encoded, List.of(target), null));
         return withMemory(copy, () -> storeAtOnce(copy));
     }
 
@@ -369,7 +364,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
                 keyOf(settings.notifyRetryTopic(), message), senders.encode(message), List.of(queue), null);
         send.outgoing().allowWithoutSlave();
         send.outgoing().prefer(senders.cluster().broker(brokerName));
-        Publication notice = new Publication(message, List.of(send), null, null, new CompletableFuture<>());
+        Publication notice = Publication.alone(message, send);
         return withMemory(
                 notice,
                 () -> senders.submit(send.sender(), send.outgoing())
@@ -412,7 +407,8 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         if (settings.isDispatchTopic(parent)) { // the service has its acknowledgement already
             sends.forEach(send -> send.outgoing().allowWithoutSlave());
         }
-        return new Publication(message, sends, deduplication, history, new CompletableFuture<>());
+        return new Publication(
+                message, sends, deduplication, history, senders.formats().hasReferences(), new CompletableFuture<>());
     }
 
     private CompletionStage<Void> store(Publication publication) {

@@ -225,13 +225,13 @@ final class PublisherSequence extends Owners.Owner<Publication> {
 
     private boolean mustWait(Publication next) {
         return storing > 0
-                ? !next.original().sender().equals(openSender) || senders.prefersBurst(next.original())
+                ? !next.original().sender().equals(openSender) || senders.prefersBurst(next)
                 : knownToPeers != null && !next.queues().equals(lastQueues);
     }
 
     /** The first messages, if they are many enough and would need several round trips; otherwise none. */
     private List<Publication> burst() {
-        if (waiting.size() < SMALLEST_BURST || !senders.formats().hasReferences()) {
+        if (waiting.size() < SMALLEST_BURST) {
             return List.of();
         }
         List<Publication> burst = new ArrayList<>();
@@ -248,8 +248,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
                 topics.add(each.message().topic());
             }
         }
-        boolean isFaster = burst.size() >= SMALLEST_BURST
-                && (topics.size() > 1 || senders.prefersBurst(burst.get(0).original()));
+        boolean isFaster = burst.size() >= SMALLEST_BURST && (topics.size() > 1 || senders.prefersBurst(burst.get(0)));
         return isFaster ? burst : List.of();
     }
 

@@ -108,8 +108,10 @@ record Senders(
     }
 
     /** Whether the broker takes only one such message at a time, but many in a burst. */
-    boolean prefersBurst(Send send) {
-        return new SendAttempts(send.sender(), context).needsBatchForOrder(send.outgoing()) && formats.hasReferences();
+    boolean prefersBurst(Publication publication) {
+        Send send = publication.original();
+        return publication.allowsReference()
+                && new SendAttempts(send.sender(), context).needsBatchForOrder(send.outgoing());
     }
 
     /** Stores a message behind the earlier ones of its sender, without an announcement. */

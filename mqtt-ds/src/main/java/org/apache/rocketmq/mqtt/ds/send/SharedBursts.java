@@ -159,9 +159,7 @@ final class SharedBursts {
      * @param afterEach runs on the loop when a burst has ended
      */
     private boolean share(Set<PublisherSequence> sequences, int fewest, Runnable afterEach) {
-        if (sequences.size() < 2
-                || count(sequences) < fewest
-                || !senders.formats().hasReferences()) {
+        if (sequences.size() < 2 || count(sequences) < fewest) {
             return false;
         }
         Map<Destination, List<Share>> offered = new HashMap<>();

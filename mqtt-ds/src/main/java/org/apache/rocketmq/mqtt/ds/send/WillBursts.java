@@ -47,8 +47,7 @@ final class WillBursts {
         if (once == null
                 || !(once.permit() instanceof FirstWillAttempt)
                 || once.mayBeStored()
-                || publication.fitsNoBurst()
-                || !senders.formats().hasReferences()) {
+                || publication.fitsNoBurst()) {
             return false;
         }
         String parent = publication.original().sender().parent();

@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.internal.Formats;
+import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.apache.rocketmq.mqtt.ds.send.Layout;
@@ -215,7 +216,7 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
 
     @Override
     public Formats formats() {
-        return new Formats() {
+        return new PresentFormats() {
             @Override
             public boolean spansQueues() {
                 return canSpanQueues;

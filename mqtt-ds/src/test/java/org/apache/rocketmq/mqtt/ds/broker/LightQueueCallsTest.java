@@ -26,8 +26,8 @@ import org.apache.rocketmq.mqtt.ds.broker.trial.TrialCalls;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.capability.SendSupport;
-import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
+import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -218,7 +218,12 @@ final class LightQueueCallsTest {
 
     private LightQueue lightQueue() {
         BucketUse buckets = new BucketUse(
-                new InMemoryMetadata(new InMemoryRoutes()), "n", null, Formats.PRESENT, new DelayedTasks(), nanos::get);
+                new InMemoryMetadata(new InMemoryRoutes()),
+                "n",
+                null,
+                new PresentFormats(),
+                new DelayedTasks(),
+                nanos::get);
         buckets.poll();
         return new LightQueue(calls, buckets, broker, new QueueName(QUEUE), (queue, offset, response) -> {});
     }

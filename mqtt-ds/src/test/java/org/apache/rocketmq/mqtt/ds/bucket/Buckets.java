@@ -9,8 +9,8 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
-import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
+import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 
 /** For tests that need no buckets. */
 public final class Buckets {
@@ -20,7 +20,12 @@ public final class Buckets {
     /** Its clock stands still, so it stays sure. */
     public static BucketUse unused() {
         BucketUse use = new BucketUse(
-                new InMemoryMetadata(new InMemoryRoutes()), "n", null, Formats.PRESENT, new DelayedTasks(), () -> 0);
+                new InMemoryMetadata(new InMemoryRoutes()),
+                "n",
+                null,
+                new PresentFormats(),
+                new DelayedTasks(),
+                () -> 0);
         use.poll();
         return use;
     }

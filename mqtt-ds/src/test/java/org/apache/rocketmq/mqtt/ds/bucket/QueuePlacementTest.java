@@ -20,8 +20,8 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
-import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
+import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -185,7 +185,7 @@ final class QueuePlacementTest {
                 metadata,
                 "n",
                 null,
-                new Formats() {
+                new PresentFormats() {
                     @Override
                     public boolean hasBuckets() {
                         return allRead;

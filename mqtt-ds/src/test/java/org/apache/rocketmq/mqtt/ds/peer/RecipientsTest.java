@@ -24,7 +24,7 @@ import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.directory.InterestedNodes;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
-import org.apache.rocketmq.mqtt.ds.internal.Formats;
+import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Recipients;
 import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
 import org.apache.rocketmq.mqtt.ds.read.ReadSettings;
@@ -51,7 +51,7 @@ final class RecipientsTest {
             true,
             new ReadSettings("dispatch", "notices", Duration.ofSeconds(1), 1 << 20),
             cluster,
-            new BucketUse(metadata, "own", null, Formats.PRESENT, scheduler, () -> 0),
+            new BucketUse(metadata, "own", null, new PresentFormats(), scheduler, () -> 0),
             new RecentBursts(),
             filter -> CompletableFuture.completedStage(null),
             scheduler,

@@ -24,7 +24,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
-import org.apache.rocketmq.mqtt.ds.internal.Formats;
+import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.AfterEach;
@@ -41,7 +41,7 @@ final class UnannouncedMessagesTest {
     private final ScriptedServer server = new ScriptedServer();
     private final Cluster cluster =
             new Cluster(List.of(server.address()), TestSettings.OPEN, metadata, scheduler, meters);
-    private final BucketUse buckets = new BucketUse(metadata, "n", null, Formats.PRESENT, scheduler, () -> 0);
+    private final BucketUse buckets = new BucketUse(metadata, "n", null, new PresentFormats(), scheduler, () -> 0);
     private final SubscribedQueues queues = new SubscribedQueues(
             "n",
             true,

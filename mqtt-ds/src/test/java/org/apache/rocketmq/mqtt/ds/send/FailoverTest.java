@@ -50,7 +50,7 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
-import org.apache.rocketmq.mqtt.ds.internal.Formats;
+import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -309,7 +309,7 @@ final class FailoverTest {
                         Buckets.inOwnQueues(),
                         new RecentBursts(),
                         new SingleNode("alone"),
-                        Formats.PRESENT),
+                        new PresentFormats()),
                 scheduler,
                 new PauseDetector(),
                 (queue, at, position, content, source) -> {},

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -19,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
+import org.apache.rocketmq.mqtt.common.internal.compat.Features;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -31,7 +31,6 @@ import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
@@ -76,6 +75,7 @@ import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.apache.rocketmq.mqtt.meta.compat.EarlierMembers;
 import org.apache.rocketmq.mqtt.meta.member.MetaMember;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -159,6 +159,8 @@ public final class Metadata implements AutoCloseable {
         this.nodeName = new NodeNameClaim(lease, node, peerAddress, leaseMillis, host);
         this.duties = new MetaDuties(senders.get(Homes.ROOT), lease, node, scheduler);
         this.nodes = new MetaNodes(node, lease, duties);
+        EarlierMembers earlier = new EarlierMembers(nodes);
+        nodes.listenToRevisions(earlier::clusterChanged);
         RunEnds runEnds = new RunEnds(senders, node, scheduler, this::isOpen);
         IntFunction<GroupClient> connect = number -> {
             Transport transport = transports.get(number);
@@ -175,6 +177,7 @@ public final class Metadata implements AutoCloseable {
                     host);
             MetaOperations operations = new MetaOperations(
                     senders.get(number),
+                    earlier,
                     poller,
                     new RouteBarrier(transport, leaseMillis, meters, scheduler),
                     meters,
@@ -192,8 +195,8 @@ public final class Metadata implements AutoCloseable {
                             nodes,
                             timing.routeGrace().toMillis(),
                             scheduler),
-                    new MetaWillStore(operations, nodes, lease::incarnation, scheduler),
-                    new MetaRetainedStore(operations, nodes, lease, new RetainedLookups(operations::ask)));
+                    new MetaWillStore(operations, node, lease::incarnation, scheduler),
+                    new MetaRetainedStore(operations, node, lease, new RetainedLookups(operations::ask)));
         };
         this.groups = new Groups(
                 IntStream.range(0, transports.size()).mapToObj(connect).toList());
@@ -205,7 +208,7 @@ public final class Metadata implements AutoCloseable {
         this.sweep = isDivided ? new GroupSweep(groups, inUse, mover, divided, nodes, scheduler) : null;
         this.wills = isDivided ? new WillsOfGroups(groups) : groups.root().wills();
         this.routes = isDivided ? new RoutesOfGroups(groups) : groups.root().routes();
-        this.sessions = new MetaSessionStore(groups, mover, nodes, lease, scheduler);
+        this.sessions = new MetaSessionStore(groups, mover, node, lease, scheduler);
         this.retained =
                 new SharedRetainedReads(isDivided ? divided : groups.root().retained(), scheduler::after);
         this.clients = new MetaClientDirectory(groups, timing.sessionExpiry().toMillis(), scheduler);
@@ -337,11 +340,11 @@ public final class Metadata implements AutoCloseable {
      * start. It has no effect if the cluster already uses them.
      */
     public void stayCompatibleWith(String release) {
-        lease.offerOnly(Feature.compatibleWith(release));
+        lease.offerOnly(Features.compatibleWith(release));
     }
 
     /** Keeps this node and its cluster from using formats that a member cannot apply. Call this before the start. */
-    public void offerOnly(Set<Feature> ofMembers) {
+    public void offerOnly(Features ofMembers) {
         lease.offerOnly(ofMembers);
     }
 
@@ -471,10 +474,6 @@ public final class Metadata implements AutoCloseable {
 
     /** Sets the maximum ages of retained messages for the whole cluster, as soon as its members know the command. */
     public void limitRetained(FilterLimits maxAge) {
-        if (!nodes.allSupport(Feature.FLEETS)) {
-            scheduler.after(RETRY_MILLIS, () -> limitRetained(maxAge));
-            return;
-        }
         CompletionStage<?> unused = groups.inEach(group -> group.meta().done(new Command.LimitRetained(maxAge)))
                 .whenComplete((outcomes, fault) -> {
                     if (fault != null) {

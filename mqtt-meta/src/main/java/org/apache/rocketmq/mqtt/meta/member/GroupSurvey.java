@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.compat.Features;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
@@ -82,7 +83,7 @@ public final class GroupSurvey {
     }
 
     /** The features that all voting members of a result can apply. @throws IOException if one does not answer */
-    public Set<Feature> commonFeatures(Result result) throws IOException {
+    public Features commonFeatures(Result result) throws IOException {
         Set<Feature> common = EnumSet.allOf(Feature.class);
         for (Map.Entry<String, GroupInfo> each : result.groups().entrySet()) {
             if (each.getValue().members().contains(each.getKey())) {
@@ -90,6 +91,6 @@ public final class GroupSurvey {
                         groupAdmin.query(each.getKey(), each.getValue().id(), MemberFeatures.QUERY)));
             }
         }
-        return common;
+        return Features.of(common);
     }
 }

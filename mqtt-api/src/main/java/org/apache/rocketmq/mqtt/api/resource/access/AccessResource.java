@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.api.cluster.AccessBarrier;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
+import org.apache.rocketmq.mqtt.api.compat.UpgradeFiles;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;

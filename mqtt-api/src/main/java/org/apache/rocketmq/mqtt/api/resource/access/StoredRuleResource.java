@@ -18,8 +18,8 @@ import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
 import org.apache.rocketmq.mqtt.common.internal.access.RuleText;
+import org.apache.rocketmq.mqtt.common.internal.compat.ClusterFormats;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.jspecify.annotations.Nullable;
 
 /** The rules in the metadata. They are one text, because their order decides. */
@@ -89,7 +89,7 @@ public record StoredRuleResource(
     }
 
     private boolean hasFormat5() {
-        return calls.nodes().allSupport(Feature.FORMAT_5);
+        return new ClusterFormats(calls.nodes()).hasFormat5();
     }
 
     private CompletionStage<Boolean> write(Request request, Edit edit, String text) {
@@ -141,7 +141,7 @@ public record StoredRuleResource(
                     ApiException.Code.TOO_LARGE, "text: " + bytes + " bytes (expected: at most " + most + ")");
         }
         if (!hasFormat5() && RuleText.mayHaveExpressions(text)) {
-            throw ApiException.conflict("user~= and client~=: " + Feature.NOT_YET);
+            throw ApiException.conflict("user~= and client~=: " + ClusterFormats.NOT_YET);
         }
         try {
             source.checkRules(text);

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.api.resource.clients.ClientResource;
 import org.apache.rocketmq.mqtt.common.http.Urls;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
+import org.apache.rocketmq.mqtt.common.internal.compat.ClusterFormats;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.forward.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
@@ -34,7 +35,6 @@ import org.apache.rocketmq.mqtt.common.internal.state.StoredForwards;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.jspecify.annotations.Nullable;
 
 /** The forwards of the cluster. Only admins change them, since a forward gets messages without an access rule. */
@@ -262,8 +262,8 @@ public final class ForwardResource {
             throw ApiException.invalidText("name", name, "1 to 64 letters, digits, _ and -, first a letter or digit");
         }
         ForwardRequest wanted = request.body(ForwardRequest.class);
-        if (!nodes.allSupport(Feature.TIMETABLES)) {
-            throw ApiException.conflict("forwards are " + Feature.NOT_YET);
+        if (!new ClusterFormats(nodes).hasFormat3()) {
+            throw ApiException.conflict("forwards are " + ClusterFormats.NOT_YET);
         }
         if (!tenants.isActive(tenant)) {
             throw ApiException.conflict("tenant: " + tenant + " (expected: an active one)");
@@ -278,8 +278,8 @@ public final class ForwardResource {
                     }
                     LongFunction<Forward> given = wanted.forward(name, before, checks, host);
                     LongFunction<Forward> versioned = version -> qualified(given.apply(version), tenant);
-                    if (versioned.apply(0).needsFleets() && !nodes.allSupport(Feature.FLEETS)) {
-                        throw ApiException.conflict("bridges, mode and maxRequests are " + Feature.NOT_YET);
+                    if (versioned.apply(0).needsFleets() && !new ClusterFormats(nodes).hasFormat4()) {
+                        throw ApiException.conflict("bridges, mode and maxRequests are " + ClusterFormats.NOT_YET);
                     }
                     checkBridge(versioned.apply(0), all);
                     return stored.put(versioned);
@@ -289,8 +289,8 @@ public final class ForwardResource {
 
     private void checkBridge(Forward saved, List<Forward> all) {
         Bridge bridge = saved.bridge();
-        if (bridge != null && bridge.needsFormat5() && !nodes.allSupport(Feature.FORMAT_5)) {
-            throw ApiException.conflict("relay and queueQos0=false are " + Feature.NOT_YET);
+        if (bridge != null && bridge.needsFormat5() && !new ClusterFormats(nodes).hasFormat5()) {
+            throw ApiException.conflict("relay and queueQos0=false are " + ClusterFormats.NOT_YET);
         }
         for (Forward other : all) {
             if (!other.name().equals(saved.name()) && (returns(saved, other) || returns(other, saved))) {

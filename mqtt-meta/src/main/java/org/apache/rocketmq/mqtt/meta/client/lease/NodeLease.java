@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.meta.client.lease;
 
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,13 +11,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.compat.Features;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -40,8 +37,6 @@ public final class NodeLease implements AutoCloseable {
     /** No earlier process is known to have stopped. */
     private static final String NONE = "";
 
-    private static final Set<String> FEATURES = namesOf(EnumSet.allOf(Feature.class));
-
     private static final Logger LOG = LoggerFactory.getLogger(NodeLease.class);
 
     private static final long JOIN_PAUSE_MILLIS = 200;
@@ -61,7 +56,7 @@ public final class NodeLease implements AutoCloseable {
     private volatile long incarnation;
 
     /** What this node tells the others that it supports. */
-    private volatile Set<String> features = FEATURES;
+    private volatile Features features = Features.ALL;
 
     /** When {@link #renew} last ran. A long time since then shows that the process was suspended. */
     private volatile long ranAt;
@@ -166,12 +161,8 @@ public final class NodeLease implements AutoCloseable {
     }
 
     /** Joins like a node of an earlier release, unless the cluster already uses other features. All calls apply. */
-    public void offerOnly(Set<Feature> offered) {
-        features = namesOf(offered).stream().filter(features::contains).collect(Collectors.toUnmodifiableSet());
-    }
-
-    private static Set<String> namesOf(Set<Feature> features) {
-        return features.stream().map(Feature::name).collect(Collectors.toUnmodifiableSet());
+    public void offerOnly(Features offered) {
+        features = features.commonWith(offered);
     }
 
     /** Joins only groups that still have these marks, and otherwise tells the listener. */
@@ -186,8 +177,8 @@ public final class NodeLease implements AutoCloseable {
         isKept = true;
     }
 
-    public boolean offers(Feature feature) {
-        return features.contains(feature.name());
+    public Features offered() {
+        return features;
     }
 
     public long incarnation() {
@@ -251,27 +242,19 @@ public final class NodeLease implements AutoCloseable {
     /** Starts a run. A process with the same node name at the address {@code gone} has stopped. */
     public CompletionStage<Outcome> join(String gone) {
         return sendJoin(gone).thenCompose(outcome -> {
-            if (!features.equals(FEATURES) && outcome.result() instanceof Result.Refused) {
+            if (!features.equals(Features.ALL) && outcome.result() instanceof Result.Refused) {
                 LOG.warn("compatibleWith has no effect, because the cluster already uses newer formats node={}", node);
-                features = ofNextFormat(); // one at a time, so that the way back stays as open as it is
+                features = features.ofNextFormat(); // one at a time, so that the way back stays as open as it is
                 return join(gone);
             }
             return CompletableFuture.completedStage(outcome);
         });
     }
 
-    private Set<String> ofNextFormat() {
-        return Stream.of("3", "4")
-                .map(format -> namesOf(Feature.compatibleWith(format)))
-                .filter(names -> names.size() > features.size())
-                .findFirst()
-                .orElse(FEATURES);
-    }
-
     /** The root comes last, so a node that it lists has joined all its groups. */
     private CompletionStage<Outcome> sendJoin(String gone) {
         long run = incarnation;
-        Set<String> ofRoot = new HashSet<>(features);
+        Set<String> ofRoot = new HashSet<>(features.names());
         CompletionStage<Outcome> others = CompletableFuture.completedStage(new Outcome(Result.DONE, 0));
         for (int number = 1; number < groups.length; number++) {
             InGroup group = groups[number];
@@ -279,7 +262,7 @@ public final class NodeLease implements AutoCloseable {
             others = others.thenCombine(
                     group.run.incarnation() == run
                             ? keepWhileJoining(group, run)
-                            : send(group, run, joining(number, run, gone, features)),
+                            : send(group, run, joining(number, run, gone, features.names())),
                     (before, outcome) -> isDone(before) ? outcome : before);
         }
         return others.thenCompose(outcome -> isDone(outcome)

@@ -27,11 +27,9 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
-import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -43,6 +41,7 @@ import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.command.SessionParts;
+import org.apache.rocketmq.mqtt.meta.compat.EarlierMembers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,17 +53,17 @@ public final class MetaSessionStore implements Sessions {
 
     private final Groups groups;
     private final ClaimSender claims;
-    private final Nodes nodes;
+    private final EarlierMembers members;
     private final String node;
     private final NodeLease lease;
     private final TakenMessages taken;
     private final List<Runnable> losses = new CopyOnWriteArrayList<>();
 
-    public MetaSessionStore(Groups groups, SessionMover mover, Nodes nodes, NodeLease lease, Scheduler scheduler) {
+    public MetaSessionStore(Groups groups, SessionMover mover, String node, NodeLease lease, Scheduler scheduler) {
         this.lease = lease;
         this.groups = groups;
-        this.nodes = nodes;
-        this.node = nodes.self();
+        this.members = groups.root().meta().members();
+        this.node = node;
         this.claims = new ClaimSender(groups, mover, node, scheduler);
         this.taken = new TakenMessages(groups.root().meta(), this::writeTaken, scheduler);
     }
@@ -92,9 +91,7 @@ public final class MetaSessionStore implements Sessions {
     @Override
     public CompletionStage<Answer> claim(
             ClaimRequest request, Person holder, long approvedEpoch, BooleanSupplier isWanted) {
-        Command.ClaimSession plain = commandOf(request);
-        CompletionStage<Outcome> sent =
-                claims.claim(nodes.allSupport(Feature.FLEETS) ? plain.by(holder, approvedEpoch) : plain, isWanted);
+        CompletionStage<Outcome> sent = claims.claim(commandOf(request).by(holder, approvedEpoch), isWanted);
         return sent.thenCompose(outcome -> outcome.result() instanceof Result.Occupied other
                 ? new PartReader(groups)
                         .complete(other.session().state(), other.parts())
@@ -186,7 +183,7 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public Pack newPack() {
-        if (!nodes.allSupport(Feature.FLEETS)) {
+        if (!members.hasFormat4()) {
             return this::writeTaken;
         }
         ProgressPack[] packs = new ProgressPack[groups.size()];
@@ -233,7 +230,7 @@ public final class MetaSessionStore implements Sessions {
      */
     private List<TopicFilter> routesOf(List<SessionChange> changes) {
         List<TopicFilter> filters = new ArrayList<>(1);
-        if (nodes.allSupport(Feature.ROUTES_WITH_SESSION)) {
+        if (members.addsRoutesWithSession()) {
             for (SessionChange change : changes) {
                 if (change instanceof SessionChange.Subscribed subscribed
                         && !subscribed.filter().isShared()
@@ -251,12 +248,12 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public boolean storesSentAhead() {
-        return lease.offers(Feature.SENT_AHEAD);
+        return !lease.offered().isBeforeFormat3();
     }
 
     @Override
     public boolean storesKnownEntries() {
-        return nodes.allSupport(Feature.FORMAT_5);
+        return members.hasFormat5();
     }
 
     @Override
@@ -293,7 +290,7 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public boolean keepsLateEnds() {
-        return nodes.allSupport(Feature.FLEETS);
+        return members.hasFormat4();
     }
 
     @Override
@@ -305,7 +302,7 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public boolean storesParts() {
-        return nodes.allSupport(Feature.FLEETS);
+        return members.hasFormat4();
     }
 
     @Override
@@ -315,14 +312,11 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public boolean canPark() {
-        return nodes.allSupport(Feature.PLANNED_RESTARTS);
+        return members.canPark();
     }
 
     @Override
     public CompletionStage<Void> park(Claim claim, List<SessionChange> last, Payload seal, Duration patience) {
-        if (!canPark()) {
-            return CompletableFuture.failedStage(new GatewayException(Category.REFUSED, "parking: " + Feature.NOT_YET));
-        }
         ChangeSteps.Sender<Outcome> sender = (step, isFirst, isLast) -> {
             Command.ParkSession park = new Command.ParkSession(claim, step, seal, patience.toMillis());
             return metaOf(claim).done(isFirst && isLast ? park : new Command.ParkStep(park, isFirst, isLast));
@@ -337,9 +331,6 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
-        if (!canPark()) {
-            return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "parking: " + Feature.NOT_YET));
-        }
         return claims.unpark(parked, seal);
     }
 
@@ -350,11 +341,9 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public CompletionStage<Void> delayWill(Claim claim, Duration delay) {
-        return canPark()
-                ? metaOf(claim)
-                        .done(new Command.DelayWill(claim, delay.toMillis()))
-                        .thenApply(outcome -> null)
-                : CompletableFuture.completedStage(null);
+        return metaOf(claim)
+                .done(new Command.DelayWill(claim, delay.toMillis()))
+                .thenApply(outcome -> null);
     }
 
     @Override

@@ -8,7 +8,6 @@ import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.meta.client.lease.MetaNodes;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
@@ -31,7 +30,10 @@ public record MetaQuotas(MetaOperations meta, MetaNodes nodes) implements Quotas
     @Override
     public boolean isCounted(QuotaKind kind, @Nullable ClientId client) {
         return isCounted(kind)
-                || (client != null && client.value().contains(Tenant.MARK) && isUsable() && nodes.commonGroups() == 1);
+                || (client != null
+                        && client.value().contains(Tenant.MARK)
+                        && meta.members().hasFormat4()
+                        && nodes.commonGroups() == 1);
     }
 
     @Override
@@ -64,14 +66,9 @@ public record MetaQuotas(MetaOperations meta, MetaNodes nodes) implements Quotas
         return meta.done(command).thenAccept(outcome -> {});
     }
 
-    /** Until then, members of an earlier release may get the command or query, and could not read it. */
-    private boolean isUsable() {
-        return nodes.allSupport(Feature.FLEETS);
-    }
-
     @Override
     public CompletionStage<Void> set(String user, QuotaKind kind, @Nullable Long limit) {
-        return isUsable() ? send(new Command.SetQuota(user, kind, limit)) : refuse("quotas are " + Feature.NOT_YET);
+        return send(new Command.SetQuota(user, kind, limit));
     }
 
     @Override
@@ -93,21 +90,14 @@ public record MetaQuotas(MetaOperations meta, MetaNodes nodes) implements Quotas
     private CompletionStage<Quotas.Page> list(Query.ListQuotas query) {
         String after = query.after();
         if (after != null && (after.length() % 2 != 0 || !after.matches("[0-9a-f]+"))) {
-            return refuse("after: not a page (expected: next of the page before)");
+            return CompletableFuture.failedStage(new GatewayException(
+                    GatewayException.Category.REFUSED, "after: not a page (expected: next of the page before)"));
         }
-        return isUsable()
-                ? meta.ask(query).thenApply(answer -> ((Answer.QuotaPage) answer).page())
-                : CompletableFuture.completedStage(new Quotas.Page(List.of(), null));
+        return meta.ask(query).thenApply(answer -> ((Answer.QuotaPage) answer).page());
     }
 
     @Override
     public CompletionStage<List<Quotas.Refused>> refusals() {
-        return isUsable()
-                ? meta.ask(new Query.QuotaRefusals()).thenApply(answer -> ((Answer.QuotaRefusals) answer).refusals())
-                : CompletableFuture.completedStage(List.of());
-    }
-
-    private static <T> CompletionStage<T> refuse(String why) {
-        return CompletableFuture.failedStage(new GatewayException(GatewayException.Category.REFUSED, why));
+        return meta.ask(new Query.QuotaRefusals()).thenApply(answer -> ((Answer.QuotaRefusals) answer).refusals());
     }
 }

@@ -9,10 +9,8 @@ import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder.Put;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.client.lease.NodeLease;
@@ -24,7 +22,7 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 
 /** Stores retained messages in the metadata. Safe for any thread. */
-public record MetaRetainedStore(MetaOperations meta, Nodes nodes, NodeLease lease, RetainedLookups lookups)
+public record MetaRetainedStore(MetaOperations meta, String node, NodeLease lease, RetainedLookups lookups)
         implements RetainedStore, RetainedOrder.Store {
 
     @Override
@@ -38,14 +36,13 @@ public record MetaRetainedStore(MetaOperations meta, Nodes nodes, NodeLease leas
         return send(message, origin, precedence).thenApply(MetaRetainedStore::putOf);
     }
 
-    public CompletionStage<Result> send(Message message, Origin origin, @Nullable Precedence wanted) {
-        Precedence precedence = nodes.allSupport(Feature.FORMAT_5) ? wanted : null;
+    public CompletionStage<Result> send(Message message, Origin origin, @Nullable Precedence precedence) {
         // While features are held, members of an earlier release may apply the entry. They give such a message no
         // revision.
-        Command retain =
-                origin instanceof Origin.Backend backend && (backend.isStored() || !lease.offers(Feature.SENT_AHEAD))
-                        ? new Command.Retain(nodes.self(), message, backend.storedAtMillis(), origin, false, precedence)
-                        : new Command.Retain(nodes.self(), message, meta.host().millis(), origin, true, precedence);
+        Command retain = origin instanceof Origin.Backend backend
+                        && (backend.isStored() || lease.offered().isBeforeFormat3())
+                ? new Command.Retain(node, message, backend.storedAtMillis(), origin, false, precedence)
+                : new Command.Retain(node, message, meta.host().millis(), origin, true, precedence);
         CompletionStage<Result> result = meta.done(retain).thenApply(Outcome::result);
         return origin instanceof Origin.Backend ? result.exceptionally(MetaRetainedStore::retryIfDiskIsFull) : result;
     }
@@ -74,11 +71,10 @@ public record MetaRetainedStore(MetaOperations meta, Nodes nodes, NodeLease leas
 
     @Override
     public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
-        if (after == null && !filter.hasWildcard() && nodes.allSupport(Feature.FLEETS)) {
+        if (after == null && !filter.hasWildcard() && meta.members().hasFormat4()) {
             return lookups.find(filter);
         }
-        return meta.ask(new Query.FindRetained(
-                        filter, after, maxBytes, true, true, nodes.allSupport(Feature.FORMAT_5) ? asOf : 0))
+        return meta.ask(new Query.FindRetained(filter, after, maxBytes, true, true, asOf))
                 .thenApply(answer -> ((Answer.RetainedPage) answer).page());
     }
 }

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.client.lease.MetaNodes;
@@ -23,27 +22,17 @@ import org.jspecify.annotations.Nullable;
 /** Keeps a timetable in the metadata, with one command or query for each call. Safe for any thread. */
 public record MetaTimetable(String name, MetaOperations meta, MetaNodes nodes, LongSupplier incarnation)
         implements Timetable {
-    /** Until then, members of an earlier release may get the command, and could not read it. */
-    private boolean isUsable() {
-        return nodes.allSupport(Feature.TIMETABLES);
-    }
-
     private CompletionStage<Result> send(Command command) {
-        return isUsable()
-                ? meta.done(command).thenApply(Outcome::result)
-                : CompletableFuture.failedStage(new GatewayException(Category.REFUSED, Feature.NOT_YET));
+        return meta.done(command).thenApply(Outcome::result);
     }
 
     private CompletionStage<Page> ask(Query query) {
-        return isUsable()
-                ? meta.ask(query).thenApply(answer -> ((Answer.TimedPage) answer).page())
-                : CompletableFuture.completedStage(Page.EMPTY);
+        return meta.ask(query).thenApply(answer -> ((Answer.TimedPage) answer).page());
     }
 
     @Override
     public CompletionStage<Void> add(Timetable.Entry entry, Quota quota) {
-        Timetable.Entry storable = nodes.allSupport(Feature.FLEETS) ? entry : entry.withoutAuthor();
-        return send(new Command.AddTimed(name, storable, quota)).thenAccept(result -> {});
+        return send(new Command.AddTimed(name, entry, quota)).thenAccept(result -> {});
     }
 
     @Override

@@ -12,10 +12,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.internal.port.Wills;
-import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
@@ -51,11 +49,7 @@ public final class MetaWillStore implements Wills {
 
     private static final long GATHER_MILLIS = 250;
 
-    /** Release 9dc8cae3 can only delay the will of a live claim. The release or the client's next claim deletes it. */
-    private static final long FOREVER_MILLIS = Long.MAX_VALUE / 2;
-
     private final MetaOperations meta;
-    private final Nodes nodes;
     private final String node;
     private final LongSupplier incarnation;
     private final Scheduler scheduler;
@@ -85,10 +79,9 @@ public final class MetaWillStore implements Wills {
     /** The next page is read while fewer wills are being stored. */
     public record Window(int wills, int pageBytes) {}
 
-    public MetaWillStore(MetaOperations meta, Nodes nodes, LongSupplier incarnation, Scheduler scheduler) {
+    public MetaWillStore(MetaOperations meta, String node, LongSupplier incarnation, Scheduler scheduler) {
         this.meta = meta;
-        this.nodes = nodes;
-        this.node = nodes.self();
+        this.node = node;
         this.incarnation = incarnation;
         this.scheduler = scheduler;
         this.awaited = new AwaitedWills(meta, scheduler);
@@ -231,16 +224,12 @@ public final class MetaWillStore implements Wills {
 
     @Override
     public boolean isFencing() {
-        return nodes.allSupport(Feature.FLEETS);
+        return meta.members().hasFormat4();
     }
 
     @Override
     public CompletionStage<Void> discard(Claim claim) {
-        if (!nodes.allSupport(Feature.PLANNED_RESTARTS)) {
-            return CompletableFuture.completedStage(null);
-        }
-        Command command = isFencing() ? new Command.DiscardWill(claim) : new Command.DelayWill(claim, FOREVER_MILLIS);
-        return meta.done(command, Category.RETRY).thenApply(outcome -> null);
+        return meta.done(new Command.DiscardWill(claim), Category.RETRY).thenApply(outcome -> null);
     }
 
     @Override
@@ -259,9 +248,6 @@ public final class MetaWillStore implements Wills {
 
     @Override
     public CompletionStage<Void> offerToClientsNode(Claim ended) {
-        if (!nodes.allSupport(Feature.FORMAT_5)) {
-            return CompletableFuture.completedStage(null);
-        }
         return meta.done(new Command.PassWill(node, ended), Category.RETRY).thenApply(outcome -> null);
     }
 

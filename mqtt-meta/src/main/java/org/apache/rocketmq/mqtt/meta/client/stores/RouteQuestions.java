@@ -7,7 +7,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.client.lease.MetaNodes;
 import org.apache.rocketmq.mqtt.meta.client.lease.Outcome;
 import org.apache.rocketmq.mqtt.meta.client.routes.RouteCache;
@@ -79,10 +78,7 @@ final class RouteQuestions {
     /** Waits for a ready gateway: the first one counts the light queues of earlier releases by their filters. */
     void summarizeIfCrowded() {
         String group = replica.crowdedGroup();
-        if (group != null
-                && nodes.allSupport(Feature.FLEETS)
-                && nodes.isAnyReady()
-                && isSummarizing.compareAndSet(false, true)) {
+        if (group != null && nodes.isAnyReady() && isSummarizing.compareAndSet(false, true)) {
             summarize(group);
         }
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.api.resource.access;
+package org.apache.rocketmq.mqtt.api.compat;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -10,13 +10,13 @@ import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.internal.compat.ClusterFormats;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes users and tokens in the files of all live gateways until {@link Feature#FLEETS} lets the metadata store them.
+ * Changes users and tokens in the files of all live gateways until format 4 lets the metadata store them.
  * The operations and their JSON are those of release 9dc8cae3. Any thread that may block.
  */
 public final class UpgradeFiles {
@@ -35,7 +35,7 @@ public final class UpgradeFiles {
     record Done(boolean existed) {}
 
     /** @param isUnknown whether no gateway can have had the name */
-    record Outcome(boolean existed, boolean isUnknown, List<Unreached> unreached) {}
+    public record Outcome(boolean existed, boolean isUnknown, List<Unreached> unreached) {}
 
     public UpgradeFiles(AccessSource source, Tokens tokens, GatewayCalls calls) {
         this.source = source;
@@ -51,8 +51,8 @@ public final class UpgradeFiles {
     }
 
     /** A cluster whose leases have all ended names no features, although its upgrade may be over. */
-    boolean areInUse() {
-        return !calls.nodes().allSupport(Feature.FLEETS)
+    public boolean areInUse() {
+        return !new ClusterFormats(calls.nodes()).hasFormat4()
                 && !calls.nodes().living().isEmpty()
                 && !hasStoredRows();
     }
@@ -79,7 +79,7 @@ public final class UpgradeFiles {
     }
 
     /** Fails, and changes nothing, if this gateway cannot write its file. */
-    CompletionStage<Outcome> changeUser(String name, @Nullable String hash) {
+    public CompletionStage<Outcome> changeUser(String name, @Nullable String hash) {
         Change change = new Change(name, hash);
         boolean wasHere = apply(change);
         return changeUser.askOthers(change).thenApply(others -> {
@@ -91,12 +91,12 @@ public final class UpgradeFiles {
     }
 
     /** Fails, and changes nothing, if this gateway cannot write its file. */
-    CompletionStage<List<Unreached>> putToken(Token token) {
+    public CompletionStage<List<Unreached>> putToken(Token token) {
         tokens.put(token);
         return putToken.askOthers(token).thenApply(Operation.Answers::unreached);
     }
 
-    CompletionStage<Outcome> deleteToken(String name) {
+    public CompletionStage<Outcome> deleteToken(String name) {
         return deleteToken.askAll(new Name(name)).thenApply(all -> {
             boolean existed = all.answers().stream().anyMatch(Done::existed);
             return new Outcome(existed, !existed && all.hasAllLiving(), all.unreached());
