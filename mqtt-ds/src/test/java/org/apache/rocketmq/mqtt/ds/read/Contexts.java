@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -14,6 +17,7 @@ import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.fetch.LmqMeters;
 import org.apache.rocketmq.mqtt.ds.fetch.OtherQueues;
 import org.apache.rocketmq.mqtt.ds.fetch.SharedEntries;
+import org.assertj.core.util.introspection.FieldSupport;
 
 /** The context of readers on a gateway without peers. */
 final class Contexts {
@@ -21,6 +25,12 @@ final class Contexts {
     private static final long HOLD_MILLIS = 5_000;
 
     private Contexts() {}
+
+    /** Waits for the steps that the reader has got. Its owner runs them later if another thread is at work. */
+    static void awaitSteps(SharedQueueReader reader) {
+        Owner owner = FieldSupport.extraction().fieldValue("owner", Owner.class, reader);
+        assertThat(CompletableFuture.runAsync(() -> {}, owner)).succeedsWithin(Duration.ofSeconds(20));
+    }
 
     static QueueReaderContext of(
             BrokerCalls calls, Scheduler scheduler, LmqMeters meters, Function<Broker, CompletionStage<?>> refresh) {

@@ -359,6 +359,7 @@ final class ReaderWithBucketTest {
     private void publish(boolean isInOwnQueue) {
         MessageExt entry = isInOwnQueue ? storeInOwnQueue() : storeInBucket(QUEUE.value());
         reader.onArrival(position, new Content(MESSAGE, 1), feed);
+        Contexts.awaitSteps(reader);
         show(QUEUE.value(), entry);
     }
 
@@ -368,6 +369,7 @@ final class ReaderWithBucketTest {
         if (queue.equals(QUEUE.value())) {
             reader.expect(entry);
             reader.onFed(List.of(entry), 0);
+            Contexts.awaitSteps(reader);
         }
     }
 
@@ -400,6 +402,7 @@ final class ReaderWithBucketTest {
         await().pollDelay(Duration.ZERO)
                 .atMost(20, SECONDS)
                 .until(() -> reader.view.window().end() == offset && reader.idlePosition(1) >= 0);
+        Contexts.awaitSteps(reader);
     }
 
     private List<Long> messagesInWindow() {

@@ -261,6 +261,7 @@ final class SharedQueueReaderTest {
         }
         entries.forEach(reader::expect);
         reader.onFed(entries, calls.offsetGeneration());
+        Contexts.awaitSteps(reader);
     }
 
     private long pulls() {
