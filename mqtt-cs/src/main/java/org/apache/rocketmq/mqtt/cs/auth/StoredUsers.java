@@ -92,17 +92,16 @@ public final class StoredUsers implements AccessFeed.Follower {
     }
 
     private CompletionStage<List<Optional<String>>> query(List<String> names) {
-        return Stages.start(() -> feed.store().find(AccessStore.USERS, names), Runnable::run)
-                .handle((rows, fault) -> {
-                    if (fault != null) {
-                        throw new GatewayException(Category.RETRY, "users cannot be read: " + fault, fault);
-                    }
-                    Map<String, String> values = new HashMap<>();
-                    rows.forEach(row -> values.put(row.name(), row.value()));
-                    return names.stream()
-                            .map(name -> Optional.ofNullable(values.get(name)))
-                            .toList();
-                });
+        return Stages.invoke(() -> feed.store().find(AccessStore.USERS, names)).handle((rows, fault) -> {
+            if (fault != null) {
+                throw new GatewayException(Category.RETRY, "users cannot be read: " + fault, fault);
+            }
+            Map<String, String> values = new HashMap<>();
+            rows.forEach(row -> values.put(row.name(), row.value()));
+            return names.stream()
+                    .map(name -> Optional.ofNullable(values.get(name)))
+                    .toList();
+        });
     }
 
     @Override

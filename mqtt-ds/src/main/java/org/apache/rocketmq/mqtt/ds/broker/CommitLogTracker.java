@@ -284,7 +284,7 @@ public final class CommitLogTracker {
         if (some.isEmpty() || closed) {
             return CompletableFuture.completedStage(null);
         }
-        return Stages.start(() -> read(some), Runnable::run)
+        return Stages.invoke(() -> read(some))
                 .exceptionallyAsync(
                         fault -> {
                             LOG.warn("the state of {} in the metadata cannot be read: {}", some, fault.toString());

@@ -146,7 +146,7 @@ public final class Markers {
         }
 
         private CompletionStage<Long> run() {
-            return Stages.start(() -> storeAndReadAt(broker.address()), Runnable::run)
+            return Stages.invoke(() -> storeAndReadAt(broker.address()))
                     .whenCompleteAsync((offset, fault) -> {}, connections.owner);
         }
     }

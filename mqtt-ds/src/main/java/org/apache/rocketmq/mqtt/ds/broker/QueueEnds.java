@@ -98,13 +98,11 @@ final class QueueEnds {
 
     private void ask() {
         Map<String, CompletableFuture<Long>> asked = take();
-        CompletionStage<Map<String, Long>> unused = Stages.start(
-                        () -> connections.read(
-                                broker.master(),
-                                broker,
-                                RequestCode.GET_CONSUME_STATS,
-                                RequestHeaders.consumeStats(List.copyOf(asked.keySet()))),
-                        Runnable::run)
+        CompletionStage<Map<String, Long>> unused = Stages.invoke(() -> connections.read(
+                        broker.master(),
+                        broker,
+                        RequestCode.GET_CONSUME_STATS,
+                        RequestHeaders.consumeStats(List.copyOf(asked.keySet()))))
                 .thenApply(this::endsIn)
                 .whenComplete((ends, fault) -> {
                     // Callers ask for further queues now, and these join the next request.

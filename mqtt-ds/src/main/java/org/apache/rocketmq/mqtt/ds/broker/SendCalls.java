@@ -134,7 +134,7 @@ public final class SendCalls {
             return CompletableFuture.failedStage(
                     AsyncRemotingClient.notSent(broker + " is just getting the boundary of its light queues"));
         }
-        return Stages.start(send, Runnable::run)
+        return Stages.invoke(send)
                 .thenCompose(response -> !response.isStored()
                         ? CompletableFuture.completedStage(response)
                         : mayBeDelivered(broker, lightQueues, response.position())

@@ -33,7 +33,7 @@ final class SharedPulls {
         if (earlier != null) {
             return earlier;
         }
-        CompletionStage<?> unused = Stages.start(request, Runnable::run).whenComplete((response, fault) -> {
+        CompletionStage<?> unused = Stages.invoke(request).whenComplete((response, fault) -> {
             held.remove(pull, own);
             if (fault == null) {
                 own.complete(response);

@@ -85,7 +85,7 @@ final class Tallies {
             }
         }
         Map<String, String> properties = tally == null ? message.properties() : with(tally, message.properties());
-        return Stages.start(() -> send.apply(properties), Runnable::run).whenComplete((response, fault) -> {
+        return Stages.invoke(() -> send.apply(properties)).whenComplete((response, fault) -> {
             boolean counts = fault == null
                     && response.isStored()
                     && response.position() >= 0

@@ -280,7 +280,7 @@ final class BoundaryAgreement {
     }
 
     private CompletionStage<Void> check() {
-        return Stages.start(this::lacksMarkers, Runnable::run)
+        return Stages.invoke(this::lacksMarkers)
                 .thenCompose(isCertain -> isCertain ? CompletableFuture.<Void>completedStage(null) : awaitDecision())
                 .exceptionally(fault -> {
                     throw new GatewayException(

@@ -138,7 +138,7 @@ public final class BucketUse implements AutoCloseable {
         }
         long asked = nanoClock.getAsLong();
         boolean needsTime = readers == null || !formats.hasAgreements();
-        CompletionStage<Map<String, Long>> loading = Stages.start(() -> bookmarks.load(BOOKMARK), Runnable::run);
+        CompletionStage<Map<String, Long>> loading = Stages.invoke(() -> bookmarks.load(BOOKMARK));
         CompletionStage<Boolean> followed =
                 other == null ? CompletableFuture.completedStage(false) : other.follow(loading);
         loading.thenCompose(loaded ->
@@ -213,7 +213,7 @@ public final class BucketUse implements AutoCloseable {
     }
 
     private CompletionStage<Boolean> change(long from, long to) {
-        return Stages.start(() -> bookmarks.saveIf(Map.of(BOOKMARK, from), Map.of(BOOKMARK, to)), Runnable::run);
+        return Stages.invoke(() -> bookmarks.saveIf(Map.of(BOOKMARK, from), Map.of(BOOKMARK, to)));
     }
 
     @Override

@@ -210,7 +210,7 @@ public final class LayoutAgreement implements AutoCloseable {
             scheduler.after(IDLE_MILLIS, this::poll);
             return;
         }
-        CompletionStage<Boolean> unused = Stages.start(() -> parts.bookmarks.load(StoredLayout.PREFIX), Runnable::run)
+        CompletionStage<Boolean> unused = Stages.invoke(() -> parts.bookmarks.load(StoredLayout.PREFIX))
                 .thenComposeAsync(loaded -> onLoaded(new StoredLayout(new TreeMap<>(loaded))), this::execute)
                 .whenCompleteAsync(
                         (hasWritten, fault) -> {
@@ -453,7 +453,7 @@ public final class LayoutAgreement implements AutoCloseable {
     }
 
     private CompletionStage<Boolean> write(Write write) {
-        return Stages.start(() -> parts.bookmarks.saveIf(write.expected(), write.changes()), Runnable::run)
+        return Stages.invoke(() -> parts.bookmarks.saveIf(write.expected(), write.changes()))
                 .thenApply(isAsExpected -> true);
     }
 

@@ -96,7 +96,7 @@ final class DuplicateCheck {
             return null;
         }
         early.incrementAndGet();
-        return Stages.start(search, Runnable::run).whenComplete((stored, fault) -> early.decrementAndGet());
+        return Stages.invoke(search).whenComplete((stored, fault) -> early.decrementAndGet());
     }
 
     /**

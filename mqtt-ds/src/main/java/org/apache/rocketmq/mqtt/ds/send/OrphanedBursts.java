@@ -83,14 +83,13 @@ public final class OrphanedBursts implements Duties.Duty {
                     : List.of();
             CompletionStage<Void> unused = Stages.inTurn(
                             brokers,
-                            broker -> Stages.start(() -> check(broker), Runnable::run)
-                                    .exceptionally(fault -> {
-                                        LOG.debug(
-                                                "broker={} is searched for bursts without a reference again: {}",
-                                                broker,
-                                                fault.toString());
-                                        return null;
-                                    }))
+                            broker -> Stages.invoke(() -> check(broker)).exceptionally(fault -> {
+                                LOG.debug(
+                                        "broker={} is searched for bursts without a reference again: {}",
+                                        broker,
+                                        fault.toString());
+                                return null;
+                            }))
                     .thenRun(() -> senders.context().scheduler().after(INTERVAL_MILLIS, this::round));
         }
 

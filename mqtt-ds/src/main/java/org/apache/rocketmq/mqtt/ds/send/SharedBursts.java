@@ -211,7 +211,7 @@ final class SharedBursts {
         stored.increment();
         List<Publication> burst = new ArrayList<>();
         shares.forEach(each -> burst.addAll(each.messages()));
-        CompletionStage<Void> result = Stages.start(() -> writer.store(burst), Runnable::run);
+        CompletionStage<Void> result = Stages.invoke(() -> writer.store(burst));
         result.whenCompleteAsync(
                 (done, fault) -> {
                     burst.forEach(each -> each.finish(fault));

@@ -77,7 +77,7 @@ final class WillBursts {
         List<CompletionStage<Void>> results = new ArrayList<>(flight.size());
         senders.context().batches().sendTogether(() -> {
             for (List<Publication> burst : flight) {
-                results.add(Stages.start(() -> store(burst), Runnable::run)
+                results.add(Stages.invoke(() -> store(burst))
                         .whenComplete((done, fault) -> burst.forEach(each -> each.finish(fault))));
             }
         });

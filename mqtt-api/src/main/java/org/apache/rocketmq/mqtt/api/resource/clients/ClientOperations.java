@@ -158,7 +158,7 @@ public final class ClientOperations {
     private CompletionStage<Map<ClientId, BacklogCount>> count(List<ConnectedClients.Connection> connections) {
         List<ClientId> ids =
                 connections.stream().map(ConnectedClients.Connection::client).toList();
-        return Stages.start(() -> subscriptions.get().unread(ids), Runnable::run)
+        return Stages.invoke(() -> subscriptions.get().unread(ids))
                 .exceptionally(fault -> {
                     LOG.debug("the waiting messages of connected clients are only estimated", fault);
                     return Map.of();

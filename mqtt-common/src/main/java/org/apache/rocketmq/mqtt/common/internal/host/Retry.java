@@ -74,17 +74,16 @@ public record Retry(Backoff pauses, Timer timer, BooleanSupplier permit) {
     }
 
     private <T> void attempt(IntFunction<? extends CompletionStage<T>> call, int failures, CompletableFuture<T> done) {
-        CompletionStage<T> unused = Stages.<T>start(() -> call.apply(failures), Runnable::run)
-                .whenComplete((result, fault) -> {
-                    if (fault == null) {
-                        done.complete(result);
-                    } else {
-                        after(
-                                fault,
-                                failures,
-                                () -> attempt(call, failures + 1, done),
-                                () -> done.completeExceptionally(Stages.causeOf(fault)));
-                    }
-                });
+        CompletionStage<T> unused = Stages.<T>invoke(() -> call.apply(failures)).whenComplete((result, fault) -> {
+            if (fault == null) {
+                done.complete(result);
+            } else {
+                after(
+                        fault,
+                        failures,
+                        () -> attempt(call, failures + 1, done),
+                        () -> done.completeExceptionally(Stages.causeOf(fault)));
+            }
+        });
     }
 }

@@ -57,21 +57,20 @@ public final class SharedLookups<V> {
 
     private void ask(List<Lookup<V>> lookups) {
         List<String> keys = lookups.stream().map(Lookup::key).toList();
-        CompletionStage<?> unused = Stages.start(() -> query.apply(keys), Runnable::run)
-                .whenComplete((values, fault) -> {
-                    if (fault != null) {
-                        failed(lookups).forEach(value -> value.completeExceptionally(fault));
-                        return;
-                    }
-                    List<Lookup<V>> next =
-                            values.size() < keys.size() ? lookups.subList(values.size(), keys.size()) : takeNext();
-                    if (!next.isEmpty()) {
-                        ask(next);
-                    }
-                    for (int i = 0; i < values.size(); i++) {
-                        lookups.get(i).value.complete(values.get(i));
-                    }
-                });
+        CompletionStage<?> unused = Stages.invoke(() -> query.apply(keys)).whenComplete((values, fault) -> {
+            if (fault != null) {
+                failed(lookups).forEach(value -> value.completeExceptionally(fault));
+                return;
+            }
+            List<Lookup<V>> next =
+                    values.size() < keys.size() ? lookups.subList(values.size(), keys.size()) : takeNext();
+            if (!next.isEmpty()) {
+                ask(next);
+            }
+            for (int i = 0; i < values.size(); i++) {
+                lookups.get(i).value.complete(values.get(i));
+            }
+        });
     }
 
     private synchronized List<Lookup<V>> takeNext() {

@@ -155,7 +155,7 @@ public final class RetainedOrder {
         /** To be called once; see {@link RetainedStore#put}. */
         public CompletionStage<Long> put(Message message, Origin origin, Precedence precedence) {
             begin(this);
-            return Stages.start(() -> store.put(message, origin, precedence), Runnable::run)
+            return Stages.invoke(() -> store.put(message, origin, precedence))
                     .whenComplete((put, fault) -> answered(this, fault == null ? put : new Put(0, false)))
                     .thenApply(Put::revision);
         }
