@@ -23,7 +23,7 @@ import org.apache.rocketmq.mqtt.launcher.process.NodeSearch;
 import org.apache.rocketmq.mqtt.launcher.process.StartException;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
-import org.apache.rocketmq.mqtt.meta.member.GroupSurvey;
+import org.apache.rocketmq.mqtt.meta.member.PartitionSurvey;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +56,7 @@ final class ClusterNode implements AutoCloseable {
     private final Host host;
     private final TlsFiles tls;
     private final NodeSearch search;
-    private final GroupSurvey survey;
+    private final PartitionSurvey survey;
     private final WaitingPages pages;
     private final ThreadScheduler thread;
     private final long begin;
@@ -83,7 +83,7 @@ final class ClusterNode implements AutoCloseable {
         this.host = host;
         this.tls = tlsOf(settings, nodes);
         this.search = new NodeSearch(nodes);
-        this.survey = new GroupSurvey(nodes.addresses(), tls, host);
+        this.survey = new PartitionSurvey(nodes.addresses(), tls, host);
         this.pages = new WaitingPages(settings, () -> Optional.ofNullable(member), host::nanos);
         this.meters = pages.meters();
         this.thread = host.newScheduler("mqtt-node");
@@ -137,9 +137,9 @@ final class ClusterNode implements AutoCloseable {
             if (own == null
                     ? role instanceof NodeSearch.PlainGateway
                     : own.member().isReady()) {
-                GroupSurvey.Result found = survey.run();
-                if (found.byGroup().size() > 1) {
-                    throw StartException.unreachable(differentGroups(found), null);
+                PartitionSurvey.Result found = survey.run();
+                if (found.byPartition().size() > 1) {
+                    throw StartException.unreachable(differentPartitions(found), null);
                 }
                 if (found.hasLeader()) {
                     features = commonFeatures(found);
@@ -153,7 +153,7 @@ final class ClusterNode implements AutoCloseable {
     }
 
     /** Nodes cannot be upgraded "members first", so a gateway offers only what the running members can apply. */
-    private Features commonFeatures(GroupSurvey.Result found) {
+    private Features commonFeatures(PartitionSurvey.Result found) {
         try {
             Features common = survey.commonFeatures(found);
             if (!common.equals(Features.ALL)) {
@@ -224,17 +224,17 @@ final class ClusterNode implements AutoCloseable {
         if (!isLate || (own != null && !own.member().hasGroup())) { // such a member names the silent ones itself
             return new Hindrance(state, isLate);
         }
-        GroupSurvey.Result others = survey.run();
-        if (others.byGroup().size() > 1) {
-            return new Hindrance(differentGroups(others), true);
+        PartitionSurvey.Result others = survey.run();
+        if (others.byPartition().size() > 1) {
+            return new Hindrance(differentPartitions(others), true);
         }
         return others.silent().isEmpty() || others.hasLeader()
                 ? new Hindrance(state, false)
-                : new Hindrance(GroupSurvey.noAnswerFrom(others.silent()) + "; " + state, true);
+                : new Hindrance(PartitionSurvey.noAnswerFrom(others.silent()) + "; " + state, true);
     }
 
-    private static String differentGroups(GroupSurvey.Result found) {
-        return "the nodes " + found.byGroup() + " have different metadata, which cannot be merged "
+    private static String differentPartitions(PartitionSurvey.Result found) {
+        return "the nodes " + found.byPartition() + " have different metadata, which cannot be merged "
                 + "(expected: stop those whose metadata you give up, and move their data/meta away)";
     }
 
@@ -289,7 +289,7 @@ final class ClusterNode implements AutoCloseable {
     /** Runs the task once, as soon as the metadata can store nothing because too few members run. */
     void whenMajorityIsGone(Runnable task) {
         thread.after(0, () -> {
-            GroupSurvey.Result found = survey.run();
+            PartitionSurvey.Result found = survey.run();
             if (Thread.currentThread().isInterrupted()) {
                 return; // the stop has ended first, and cut the survey short
             }

@@ -14,9 +14,9 @@ import java.util.logging.Logger;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
-import org.apache.rocketmq.mqtt.launcher.config.GroupSettings;
 import org.apache.rocketmq.mqtt.launcher.config.MemberSettings;
 import org.apache.rocketmq.mqtt.launcher.config.NodeList;
+import org.apache.rocketmq.mqtt.launcher.config.PartitionSettings;
 import org.apache.rocketmq.mqtt.launcher.process.Commands;
 import org.apache.rocketmq.mqtt.launcher.process.DataFolder;
 import org.apache.rocketmq.mqtt.launcher.process.Folders;
@@ -71,7 +71,7 @@ final class MembersMain implements Callable<Integer> {
 
     @Command(name = "verify")
     int verify() throws IOException, InterruptedException {
-        List<String> nodes = group().nodes().map(NodeList::addresses).orElse(List.of());
+        List<String> nodes = partition().nodes().map(NodeList::addresses).orElse(List.of());
         return report(admin().verify(), nodes, System.out::println);
     }
 
@@ -109,7 +109,7 @@ final class MembersMain implements Callable<Integer> {
 
     @Command(name = "reset")
     void reset() throws IOException {
-        Optional<NodeList> nodes = group().nodes();
+        Optional<NodeList> nodes = partition().nodes();
         System.out.print(
                 nodes.isPresent()
                         ? startAlone(ownMember(nodes.get()))
@@ -139,25 +139,25 @@ final class MembersMain implements Callable<Integer> {
         }
     }
 
-    private GroupSettings group() {
-        return GroupSettings.load(folders.configuration, folders.home, System.getenv());
+    private PartitionSettings partition() {
+        return PartitionSettings.load(folders.configuration, folders.home, System.getenv());
     }
 
     private MembershipAdmin admin() throws IOException {
-        GroupSettings group = group();
-        if (group.nodes().isEmpty()) {
-            return admin(group, group.tls().orElse(null));
+        PartitionSettings partition = partition();
+        if (partition.nodes().isEmpty()) {
+            return admin(partition, partition.tls().orElse(null));
         }
         Path folder = Files.createTempDirectory("members"); // the user of this command may not own the node's folders
         try {
-            return admin(group, group.nodes().get().tls(folder, group.tls()));
+            return admin(partition, partition.nodes().get().tls(folder, partition.tls()));
         } finally {
             FileSystemUtils.deleteRecursively(folder);
         }
     }
 
-    private static MembershipAdmin admin(GroupSettings group, @Nullable TlsFiles tls) {
-        return new MembershipAdmin(group.members(), tls, PATIENCE, CATCH_UP, Host.system());
+    private static MembershipAdmin admin(PartitionSettings partition, @Nullable TlsFiles tls) {
+        return new MembershipAdmin(partition.members(), tls, PATIENCE, CATCH_UP, Host.system());
     }
 
     private static String startAlone(MetaSettings member) throws IOException {
@@ -188,7 +188,7 @@ final class MembersMain implements Callable<Integer> {
     private String changed(MembershipAdmin.View view) {
         String members = String.join(",", view.members());
         return "the members are " + members + "\nSet "
-                + (group().nodes().isPresent()
+                + (partition().nodes().isPresent()
                         ? "clusterNodes=" + members + " for all nodes and gateways"
                         : "membersAddress=" + members + " for all members and metaAddr=" + members
                                 + " for all gateways")

@@ -51,7 +51,7 @@ final class NameWait {
     static NameWait of(Settings settings) {
         List<Service> services = new ArrayList<>();
         if (settings.metadata().nodes().isEmpty()) { // a node waits by itself, with its monitoring pages open
-            settings.metadata().groups().forEach(group -> services.add(new Service("metadata members", group)));
+            settings.metadata().groups().forEach(partition -> services.add(new Service("metadata members", partition)));
             if (settings.ownStore().isEmpty()) {
                 services.add(new Service("name servers", settings.store().nameServers()));
             }

@@ -93,13 +93,13 @@ final class Restore {
     }
 
     private void checkFormat() throws IOException {
-        ZipEntry group = zip.getEntry(Backup.META + "group");
-        if (group == null) {
+        ZipEntry partition = zip.getEntry(Backup.META + "group");
+        if (partition == null) {
             return;
         }
         Path folder = Files.createTempDirectory("restore");
         try {
-            write(group, folder.resolve("group"));
+            write(partition, folder.resolve("group"));
             MemberFiles.checkFormat(folder);
         } catch (IOException e) {
             throw new IOException(zip.getName() + ": " + GatewayException.plainText(e), e);

@@ -44,7 +44,7 @@ final class FakeNamedQueues implements NamedQueues {
     SessionState declare(String name, QueueDefinition definition) {
         Map<TopicFilter, Qos> subscriptions = new HashMap<>();
         Map<QueueName, StartPoint> positions = new HashMap<>();
-        definition.marks().forEach(mark -> subscriptions.put(mark, Qos.AT_MOST_ONCE));
+        definition.pseudoFilters().forEach(each -> subscriptions.put(each, Qos.AT_MOST_ONCE));
         for (TopicFilter filter : definition.filters()) {
             subscriptions.put(filter, Qos.AT_LEAST_ONCE);
             positions.put(lightQueues.queueOf(filter), new StartPoint(Map.of("b", 4L)));

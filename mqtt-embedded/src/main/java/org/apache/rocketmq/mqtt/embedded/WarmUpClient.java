@@ -34,7 +34,7 @@ final class WarmUpClient implements AutoCloseable {
     static final int QUEUES = 4;
 
     private static final String LIGHT_QUEUE = "%LMQ%warm-up";
-    private static final String MARK = "fromGateway";
+    private static final String ORIGIN_PROPERTY = "fromGateway";
     private static final int PAYLOAD_BYTES = 256;
     private static final int ROUNDS_PER_PULL = 4;
     private static final int MESSAGES_PER_PULL = 16;
@@ -70,7 +70,7 @@ final class WarmUpClient implements AutoCloseable {
         try (WarmUpClient backendReader = new WarmUpClient(broker);
                 WarmUpClient client = new WarmUpClient(broker)) {
             for (int queue = 0; queue < QUEUES; queue++) { // the broker tests each message against these held pulls
-                backendReader.write(pull(TOPIC, queue, ExpressionType.SQL92, MARK + " IS NULL", true));
+                backendReader.write(pull(TOPIC, queue, ExpressionType.SQL92, ORIGIN_PROPERTY + " IS NULL", true));
             }
             RemotingCommand stored = RemotingCommand.decode(client.call(sends));
             if (stored.getCode() != ResponseCode.SUCCESS) {
@@ -123,7 +123,7 @@ final class WarmUpClient implements AutoCloseable {
                 LIGHT_QUEUE,
                 MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX,
                 Integer.toString(queue),
-                MARK,
+                ORIGIN_PROPERTY,
                 "1")));
         header.setJ(0);
         header.setK(false);

@@ -9,7 +9,7 @@ import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of one member of the metadata group.
+ * The settings of one member of a partition of the metadata.
  *
  * @param self address of this member, {@code host:port}. Empty for a single member inside a gateway, which opens no
  *     port
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param timing lease, expiry and snapshot intervals
  * @param tls certificate of this member and the trusted authorities; null for connections without TLS or authentication
  * @param listenHost host on which the member listens; empty for that of {@code self}
- * @param isOfNode whether {@code members} are the nodes of a cluster, which complete their group without an operator
+ * @param isOfNode whether {@code members} are the nodes of a cluster, which complete their partition without an operator
  */
 public record MetaSettings(
         String self,

@@ -55,8 +55,8 @@ final class DataFormatTest {
                     .as("a revision, which the earlier release would not count")
                     .isZero();
         }
-        UUID group = idAsTheEarlierReleaseReadsIt();
-        assertThat(directory.resolve("raft/" + group)).isDirectory();
+        UUID partition = idAsTheEarlierReleaseReadsIt();
+        assertThat(directory.resolve("raft/" + partition)).isDirectory();
 
         try (Metadata free = start("none")) {
             assertThat(Feature.values()).allMatch(free.nodes()::allSupport);

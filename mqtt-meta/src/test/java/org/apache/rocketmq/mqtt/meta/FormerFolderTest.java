@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Opens folders of an earlier version, in which all groups had the same id and there was no group file. Each contains
+ * Opens folders of an earlier version, in which all partitions had the same id and there was no partition file. Each contains
  * the sessions {@code dev-0} to {@code dev-2}, with a retained message for each.
  */
 @ResourceLock(Cluster.OF_MEMBERS)
@@ -58,7 +58,7 @@ final class FormerFolderTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void metadataOfAGatewayBecomesAGroup(boolean isOfNode) throws Exception {
+    void metadataOfAGatewayBecomesAPartition(boolean isOfNode) throws Exception {
         FormerFolder.unpack("/alone-of-format-1.zip", directory);
         List<String> members = Cluster.freeAddresses(isOfNode ? 3 : 1);
         String address = members.get(0);

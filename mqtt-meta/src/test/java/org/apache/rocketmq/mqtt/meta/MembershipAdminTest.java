@@ -31,10 +31,10 @@ import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.command.Answer.StatusCounts;
 import org.apache.rocketmq.mqtt.meta.command.Query;
-import org.apache.rocketmq.mqtt.meta.member.GroupSurvey;
 import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
 import org.apache.rocketmq.mqtt.meta.member.MembershipAdmin;
 import org.apache.rocketmq.mqtt.meta.member.MetaMember;
+import org.apache.rocketmq.mqtt.meta.member.PartitionSurvey;
 import org.apache.rocketmq.mqtt.meta.member.SecretCertificate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Changes the members of groups with sessions and retained messages. */
+/** Changes the members of partitions with sessions and retained messages. */
 @Tag("slow")
 @ResourceLock(Cluster.OF_MEMBERS)
 final class MembershipAdminTest {
@@ -98,7 +98,7 @@ final class MembershipAdminTest {
 
         awaitStored(10, d);
         awaitKnown(node, d);
-        stop(a); // d votes: the group continues with it
+        stop(a); // d votes: the partition continues with it
         store(node, 10, 20);
         awaitStored(20, b, d);
         start(a, a, b, d); // restarts with the new list, although it was down during the change
@@ -116,7 +116,7 @@ final class MembershipAdminTest {
         start(b, b);
         Metadata node = node(b);
         store(node, 0, 10);
-        start(a, a, b, c); // the configuration changes before the group
+        start(a, a, b, c); // the configuration changes before the partition
         assertThat(member(a).isReady()).isFalse();
 
         membership(b).add(a);
@@ -135,7 +135,7 @@ final class MembershipAdminTest {
 
     /** The new members start first, and have enough time to elect one of them. */
     @Test
-    void editedListDoesNotCreateASecondGroup() throws Exception {
+    void editedListDoesNotCreateASecondPartition() throws Exception {
         start(c, c);
         store(node(c), 0, 5);
         stop(c);
@@ -185,7 +185,7 @@ final class MembershipAdminTest {
     }
 
     @Test
-    void embeddedMetadataBecomesAGroupOfOneAndThenThree() throws Exception {
+    void embeddedMetadataBecomesAPartitionOfOneAndThenThree() throws Exception {
         Path folder = directory.resolve("gateway");
         try (Metadata inside = Metadata.embedded(
                 MetaSettings.alone(folder).with(TIMING), "node-1", "", new CountingMeters(), scheduler)) {
@@ -237,12 +237,12 @@ final class MembershipAdminTest {
         startNode("c", c, tls);
 
         awaitStored(10, a, b, c);
-        GroupSurvey survey = new GroupSurvey(List.of(a, b, c), tls, Host.system());
+        PartitionSurvey survey = new PartitionSurvey(List.of(a, b, c), tls, Host.system());
         assertThat(survey.commonFeatures(survey.run())).isEqualTo(Features.ALL);
         TlsFiles wrong = SecretCertificate.write(directory.resolve("wrong"), "another secret", List.of(a));
-        assertThat(new GroupSurvey(List.of(a), wrong, Host.system()).run().silent())
+        assertThat(new PartitionSurvey(List.of(a), wrong, Host.system()).run().silent())
                 .containsExactly(a);
-        assertThat(new GroupSurvey(List.of(a), null, Host.system()).run().silent())
+        assertThat(new PartitionSurvey(List.of(a), null, Host.system()).run().silent())
                 .containsExactly(a);
 
         stop(c);
@@ -308,7 +308,7 @@ final class MembershipAdminTest {
         startNode("c", c, secrets("new", "old"));
         awaitStored(0, a, b, c);
 
-        assertThat(new GroupSurvey(List.of(a), secrets("third", "old"), Host.system())
+        assertThat(new PartitionSurvey(List.of(a), secrets("third", "old"), Host.system())
                         .run()
                         .silent())
                 .containsExactly(a);
@@ -377,7 +377,7 @@ final class MembershipAdminTest {
     }
 
     @Test
-    void refusesMembersOfTwoGroups() throws Exception {
+    void refusesMembersOfTwoPartitions() throws Exception {
         start(a, a);
         start(b, b);
         store(node(a), 0, 3);
@@ -389,7 +389,7 @@ final class MembershipAdminTest {
     }
 
     @Test
-    void refusesChangesThatWouldStopTheGroup() throws Exception {
+    void refusesChangesThatWouldStopThePartition() throws Exception {
         start(a, a);
 
         assertThatThrownBy(() -> membership(a).remove(a)).hasMessageContaining("is the only member");

@@ -9,7 +9,7 @@ import java.util.Set;
 final class AclKeys {
     private AclKeys() {}
 
-    static final KeyGroup AUTHORIZATION = new KeyGroup(SERVICE, "Authorization");
+    static final KeySection AUTHORIZATION = new KeySection(SERVICE, "Authorization");
     static final Key<String> FILE = AUTHORIZATION
             .key("aclFile", "", Syntax.pathOrNone())
             .describe(

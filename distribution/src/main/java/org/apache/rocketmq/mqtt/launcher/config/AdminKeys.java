@@ -7,7 +7,7 @@ import static org.apache.rocketmq.mqtt.launcher.config.ConfigFile.CONNECT;
 final class AdminKeys {
     private AdminKeys() {}
 
-    static final KeyGroup MONITORING = new KeyGroup(CONNECT, "Monitoring");
+    static final KeySection MONITORING = new KeySection(CONNECT, "Monitoring");
     static final Key<Integer> PORT = MONITORING
             .key("exporterPort", "9090", Syntax.number(0, 65_535))
             .describe("HTTP port of the console, the REST API and the monitoring pages; 0: any free port.");

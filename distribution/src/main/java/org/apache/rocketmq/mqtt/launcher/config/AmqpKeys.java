@@ -10,7 +10,7 @@ import java.util.OptionalInt;
 final class AmqpKeys {
     private AmqpKeys() {}
 
-    static final KeyGroup AMQP = new KeyGroup(CONNECT, "AMQP for backend services");
+    static final KeySection AMQP = new KeySection(CONNECT, "AMQP for backend services");
 
     static final Key<OptionalInt> PORT = AMQP.key("amqpPort", "off", Syntax.portOrOff())
             .describe(

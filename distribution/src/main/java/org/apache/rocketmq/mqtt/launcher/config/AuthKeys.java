@@ -29,7 +29,7 @@ final class AuthKeys {
     private static final Pattern LOOPBACK =
             Pattern.compile("localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|\\[::1\\]|\\[0:0:0:0:0:0:0:1\\]");
 
-    static final KeyGroup AUTHENTICATION = new KeyGroup(SERVICE, "Authentication");
+    static final KeySection AUTHENTICATION = new KeySection(SERVICE, "Authentication");
     static final Key<List<String>> AUTH = AUTHENTICATION
             .key("auth", HMAC, authenticators())
             .describe(
@@ -52,7 +52,7 @@ final class AuthKeys {
             .describe(
                     "For `auth=jwt` and `http`: claim or member of the answer with the client's tenant; empty: these clients are of the default tenant.");
 
-    static final KeyGroup PASSWORD_FILE = new KeyGroup(SERVICE, "Authentication by a password file (`auth=file`)");
+    static final KeySection PASSWORD_FILE = new KeySection(SERVICE, "Authentication by a password file (`auth=file`)");
     static final Key<String> USERS_FILE = PASSWORD_FILE
             .key("usersFile", "conf/users", Syntax.path())
             .describe(
@@ -62,7 +62,7 @@ final class AuthKeys {
             .describe(
                     "Threads that check passwords, and as many that check signatures of tokens; 0: half the processors, but at least 2 if there are 2.");
 
-    static final KeyGroup TOKENS = new KeyGroup(SERVICE, "Authentication by signed tokens (`auth=jwt`)");
+    static final KeySection TOKENS = new KeySection(SERVICE, "Authentication by signed tokens (`auth=jwt`)");
     static final Key<String> JWT_FROM = TOKENS.key("jwtFrom", "password", Syntax.oneOf("password", "username"))
             .describe("Field of the CONNECT packet that contains the token.");
     static final Key<String> JWT_SECRET = TOKENS.secret("jwtSecret", Syntax.longTextOrNone(32))
@@ -95,7 +95,8 @@ final class AuthKeys {
     static final Key<Boolean> JWT_REQUIRE_EXPIRY = TOKENS.key("jwtRequireExpiry", "true", Syntax.flag())
             .describe("Whether tokens must have an expiry time (`exp`); a connection ends when its token expires.");
 
-    static final KeyGroup CERTIFICATES = new KeyGroup(SERVICE, "Authentication by client certificates (`auth=x509`)");
+    static final KeySection CERTIFICATES =
+            new KeySection(SERVICE, "Authentication by client certificates (`auth=x509`)");
     static final Key<String> X509_NAME = CERTIFICATES
             .key("x509Name", "cn", Syntax.oneOf("cn", "dns", "uri", "email"))
             .describe(
@@ -110,7 +111,8 @@ final class AuthKeys {
             .describe(
                     "Part of the subject that names the client's tenant; a certificate without it is of the default tenant.");
 
-    static final KeyGroup SERVICE_REQUESTS = new KeyGroup(SERVICE, "Authentication by an HTTP service (`auth=http`)");
+    static final KeySection SERVICE_REQUESTS =
+            new KeySection(SERVICE, "Authentication by an HTTP service (`auth=http`)");
     static final Key<Optional<URI>> HTTP_URL = SERVICE_REQUESTS
             .key("httpAuthUrl", "", url("an http or https URL, or empty", url -> true))
             .describe(

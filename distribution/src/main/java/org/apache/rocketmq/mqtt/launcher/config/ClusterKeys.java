@@ -16,7 +16,7 @@ final class ClusterKeys {
 
     private ClusterKeys() {}
 
-    static final KeyGroup GATEWAYS = new KeyGroup(SERVICE, "Cluster of gateways");
+    static final KeySection GATEWAYS = new KeySection(SERVICE, "Cluster of gateways");
     static final Key<List<String>> NODES = GATEWAYS.key("clusterNodes", "", Syntax.hostsOrNone(8081))
             .describe(
                     "The three nodes that contain the metadata, with port 8081 by default; the same on each host, also on further gateways; see docs/operation/cluster.md.");
@@ -24,7 +24,7 @@ final class ClusterKeys {
             .describe(
                     "`selfAddress` of each separate metadata member, in place of `clusterNodes`; without both, the gateway is alone.");
     static final Key<List<List<String>>> META_GROUPS = GATEWAYS.key(
-                    "metaGroups", "", Syntax.groupsOrNone(Homes.MOST_GROUPS - 1))
+                    "metaGroups", "", Syntax.partitionsOrNone(Homes.MOST_PARTITIONS - 1))
             .describe(
                     "Members of further metadata groups, which share the sessions and retained messages; groups can be appended, but never removed; see docs/operation/metadata-groups.md.");
     static final Key<String> SECRET = GATEWAYS.secret(
@@ -56,7 +56,7 @@ final class ClusterKeys {
                     "sweepIntervalMs", "30000", Syntax.millis(1_000, 3_600_000))
             .describe("How often the gateway looks for messages that no other gateway announced.");
 
-    static final KeyGroup PEER_TLS_FILES = new KeyGroup(SERVICE, "TLS between gateways");
+    static final KeySection PEER_TLS_FILES = new KeySection(SERVICE, "TLS between gateways");
     static final Key<Boolean> PEER_TLS = PEER_TLS_FILES
             .key("peerTls", "false", Syntax.flag())
             .describe("Whether gateways use TLS with certificates between each other; the same for the whole cluster.");
@@ -70,7 +70,7 @@ final class ClusterKeys {
             .key("peerTlsTrust", "", Syntax.pathOrNone())
             .describe("PEM file of the authority that signs only certificates of gateways; empty: `metaTlsTrust`.");
 
-    static final KeyGroup INSTALLATION = new KeyGroup(SERVICE, "Extensions and files");
+    static final KeySection INSTALLATION = new KeySection(SERVICE, "Extensions and files");
     static final Key<String> EXTENSION = INSTALLATION
             .key("extension", "", Syntax.className())
             .describe(

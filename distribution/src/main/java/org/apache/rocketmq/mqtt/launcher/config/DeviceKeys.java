@@ -11,8 +11,8 @@ import java.util.Optional;
 final class DeviceKeys {
     private DeviceKeys() {}
 
-    static final KeyGroup DEVICES =
-            new KeyGroup(SERVICE, "Subscriptions by the server, replays, delayed messages and receipts");
+    static final KeySection DEVICES =
+            new KeySection(SERVICE, "Subscriptions by the server, replays, delayed messages and receipts");
 
     static final Key<List<String>> AUTO_SUBSCRIBE = DEVICES.key(
                     "autoSubscribe",
@@ -50,7 +50,8 @@ final class DeviceKeys {
                     "receiptTimeoutSeconds", "3600", Syntax.seconds(3, 31_622_400))
             .describe("When a message without an expiry gets the receipt `undelivered` if no client has answered.");
 
-    static final KeyGroup BACKLOGS = new KeyGroup(SERVICE, "Limits for waiting and retained messages, by topic filter");
+    static final KeySection BACKLOGS =
+            new KeySection(SERVICE, "Limits for waiting and retained messages, by topic filter");
 
     static final Key<List<String>> BACKLOG_MAX_AGE = BACKLOGS.key("backlogMaxAge", "", rules("filter:time"))
             .describe(

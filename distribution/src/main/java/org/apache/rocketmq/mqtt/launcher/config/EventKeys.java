@@ -11,7 +11,7 @@ import org.apache.rocketmq.mqtt.common.http.WebhookSecrets;
 final class EventKeys {
     private EventKeys() {}
 
-    static final KeyGroup EVENTS = new KeyGroup(SERVICE, "Events and statistics");
+    static final KeySection EVENTS = new KeySection(SERVICE, "Events and statistics");
     static final Key<Boolean> CLIENT_EVENTS = EVENTS.key("clientEvents", "false", Syntax.flag())
             .describe(
                     "Whether a RocketMQ topic records when clients connect, disconnect and subscribe, and dead letters; "

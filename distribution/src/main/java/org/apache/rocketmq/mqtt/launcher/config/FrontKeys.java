@@ -10,7 +10,7 @@ import java.util.OptionalInt;
 final class FrontKeys {
     private FrontKeys() {}
 
-    static final KeyGroup FRONTS = new KeyGroup(SERVICE, "Fronts");
+    static final KeySection FRONTS = new KeySection(SERVICE, "Fronts");
     static final Key<OptionalInt> LINK_PORT = FRONTS.key("frontLinkPort", "off", Syntax.portOrOff())
             .describe("Port of the gateway for fronts, usually 7002; see docs/operation/front.md.");
     static final Key<String> LINK_ADDRESS = FRONTS.key("frontLinkAddress", "", Syntax.hostOrNone())

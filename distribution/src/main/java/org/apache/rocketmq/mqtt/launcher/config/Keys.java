@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 final class Keys {
     private Keys() {}
 
-    static final List<KeyGroup> GROUPS = List.of(
+    static final List<KeySection> SECTIONS = List.of(
             RocketMqKeys.CLUSTER,
             AuthKeys.AUTHENTICATION,
             AclKeys.AUTHORIZATION,
@@ -42,7 +42,7 @@ final class Keys {
             ClusterKeys.INSTALLATION);
 
     static final List<Key<?>> ALL = Stream.concat(
-                    GROUPS.stream().flatMap(group -> group.keys().stream()), PredecessorKeys.ALL.stream())
+                    SECTIONS.stream().flatMap(section -> section.keys().stream()), PredecessorKeys.ALL.stream())
             .toList();
 
     static Optional<Key<?>> find(String name) {

@@ -11,7 +11,7 @@ final class LimitKeys {
 
     private static final int MANY = 100_000_000;
 
-    static final KeyGroup CLIENT = new KeyGroup(CONNECT, "Limits for each client");
+    static final KeySection CLIENT = new KeySection(CONNECT, "Limits for each client");
     static final Key<Integer> MAX_PACKET_SIZE = CLIENT.key(
                     "maxPacketSizeInByte", "4194304", Syntax.number(128, 268_435_460, "bytes"))
             .describe(
@@ -50,7 +50,7 @@ final class LimitKeys {
                     "maxClientIdLength", "256", Syntax.number(23, 65_535, "bytes"))
             .describe("Longest client id, in UTF-8.");
 
-    static final KeyGroup DELIVERY = new KeyGroup(CONNECT, "Delivery to clients");
+    static final KeySection DELIVERY = new KeySection(CONNECT, "Delivery to clients");
     static final Key<Integer> MAX_INFLIGHT = DELIVERY.key("maxInflight", "32", Syntax.number(1, 65_535))
             .describe("Messages of QoS 1 and 2 that a client may receive before it acknowledges the first of them.");
     static final Key<Duration> RETRY_INTERVAL = DELIVERY.key("retryIntervalSeconds", "30", Syntax.seconds(1, 86_400))
@@ -84,7 +84,7 @@ final class LimitKeys {
                     Syntax.oneOf("free_window", "round_robin", "random", "sticky", "hash_client", "hash_topic"))
             .describe("Which client gets the next message of a shared subscription.");
 
-    static final KeyGroup CONNECTIONS = new KeyGroup(CONNECT, "Limits for connections");
+    static final KeySection CONNECTIONS = new KeySection(CONNECT, "Limits for connections");
     static final Key<Integer> MAX_CONNECTIONS =
             CONNECTIONS.key("maxConn", "100000", Syntax.number(1, MANY)).describe("Most connections at the same time.");
     static final Key<Integer> ADDRESS_CONNECTIONS = CONNECTIONS
@@ -131,7 +131,7 @@ final class LimitKeys {
             .describe(
                     "Clients that a stopping gateway disconnects per second, so that they reach other gateways gradually.");
 
-    static final KeyGroup OVERLOAD = new KeyGroup(CONNECT, "Overload");
+    static final KeySection OVERLOAD = new KeySection(CONNECT, "Overload");
     static final Key<Integer> DIRECT_MEMORY = OVERLOAD.key(
                     "overloadDirectMemoryPercent", "80", Syntax.number(0, 99, "%"))
             .describe(

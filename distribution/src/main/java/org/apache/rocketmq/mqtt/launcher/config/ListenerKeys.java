@@ -14,7 +14,7 @@ import org.apache.rocketmq.mqtt.cs.TlsSettings;
 final class ListenerKeys {
     private ListenerKeys() {}
 
-    static final KeyGroup PORTS = new KeyGroup(CONNECT, "Ports for clients");
+    static final KeySection PORTS = new KeySection(CONNECT, "Ports for clients");
     static final Key<OptionalInt> MQTT_PORT =
             PORTS.key("mqttPort", "1883", Syntax.portOrOff()).describe("Port for MQTT over TCP; 0: any free port.");
     static final Key<OptionalInt> MQTT_TLS_PORT =
@@ -49,7 +49,7 @@ final class ListenerKeys {
                             + "`ca`, `crl` and `proxy` (networks separated by `;`, or `none`) replace the keys for all listeners; "
                             + "`tenant` reserves it for a tenant; `&` separates them.");
 
-    static final KeyGroup TLS = new KeyGroup(CONNECT, "TLS for clients");
+    static final KeySection TLS = new KeySection(CONNECT, "TLS for clients");
     static final Key<String> TLS_CERTIFICATE = TLS.key("tlsCertificate", "", Syntax.pathOrNone())
             .describe("PEM file of the gateway's certificate, with its intermediate certificates.");
     static final Key<String> TLS_KEY = TLS.key("tlsKey", "", Syntax.pathOrNone())

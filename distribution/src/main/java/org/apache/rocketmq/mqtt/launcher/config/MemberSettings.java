@@ -17,7 +17,7 @@ public record MemberSettings(MetaSettings member, AdminSettings admin, ListenSet
         Validation checked = new Validation(directory, home, environment);
         ExampleSecrets.check(checked);
         String self = checked.get(MetaKeys.SELF);
-        List<String> group = checked.get(MetaKeys.GROUP);
+        List<String> partition = checked.get(MetaKeys.MEMBERS_ADDRESS);
         if (!checked.get(ClusterKeys.NODES).isEmpty()) {
             checked.fault(
                     ClusterKeys.NODES,
@@ -25,8 +25,8 @@ public record MemberSettings(MetaSettings member, AdminSettings admin, ListenSet
                     "not set for a separate member; mqtt.sh starts a node together with its member");
         } else if (self.isEmpty()) {
             checked.missing(MetaKeys.SELF, "host:port, as the other members and the gateways reach this one");
-        } else if (!group.isEmpty() && !group.contains(self)) {
-            checked.fault(MetaKeys.SELF, self, "one of membersAddress, " + String.join(",", group));
+        } else if (!partition.isEmpty() && !partition.contains(self)) {
+            checked.fault(MetaKeys.SELF, self, "one of membersAddress, " + String.join(",", partition));
         }
         AdminSettings admin = AdminSettings.of(checked, MetaKeys.EXPORTER_ADDRESS, MetaKeys.EXPORTER_PORT);
         Optional<TlsFiles> tls = ClusterTls.ofMetadata(checked).used();
@@ -45,7 +45,7 @@ public record MemberSettings(MetaSettings member, AdminSettings admin, ListenSet
         return new MemberSettings(
                 new MetaSettings(
                         self,
-                        group.isEmpty() ? List.of(self) : group,
+                        partition.isEmpty() ? List.of(self) : partition,
                         checked.resolve(checked.get(MetaKeys.DIRECTORY)),
                         timing(checked),
                         tls.orElse(null)),

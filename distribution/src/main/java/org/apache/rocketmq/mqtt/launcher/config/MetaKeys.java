@@ -10,7 +10,7 @@ import java.util.List;
 final class MetaKeys {
     private MetaKeys() {}
 
-    static final KeyGroup METADATA = new KeyGroup(META, "Metadata");
+    static final KeySection METADATA = new KeySection(META, "Metadata");
     static final Key<Duration> SESSION_EXPIRY = METADATA.key(
                     "sessionExpirySeconds", "604800", Syntax.seconds(1, Integer.MAX_VALUE))
             .describe(
@@ -27,18 +27,18 @@ final class MetaKeys {
             .describe(
                     "Raft log entries between two snapshots, or up to five times as many within a minute; fewer if they exceed 256 MB.");
 
-    static final KeyGroup MEMBER = new KeyGroup(META, "Separate metadata member (`bin/meta.sh`)");
+    static final KeySection MEMBER = new KeySection(META, "Separate metadata member (`bin/meta.sh`)");
     static final Key<String> SELF = MEMBER.key("selfAddress", "", Syntax.addressOrNone())
             .describe(
                     "Address on which this member listens, and where members and gateways reach it; on a node, its entry of `clusterNodes`, if it cannot find that by its addresses.");
-    static final Key<List<String>> GROUP = MEMBER.key("membersAddress", "", Syntax.addressesOrNone())
+    static final Key<List<String>> MEMBERS_ADDRESS = MEMBER.key("membersAddress", "", Syntax.addressesOrNone())
             .describe("`selfAddress` of all members of a new group; `bin/meta.sh members` changes an existing group.");
     static final Key<Integer> EXPORTER_PORT = MEMBER.key("metaExporterPort", "9091", Syntax.number(0, 65_535))
             .describe("HTTP port for `/metrics`, `/status`, `/healthz` and `/readyz` of the member; 0: any free port.");
     static final Key<String> EXPORTER_ADDRESS = MEMBER.key("metaExporterAddress", "127.0.0.1", Syntax.host())
             .describe("Address on which that port listens; if other hosts can reach it, set `adminToken` too.");
 
-    static final KeyGroup META_TLS_FILES = new KeyGroup(META, "TLS to metadata members");
+    static final KeySection META_TLS_FILES = new KeySection(META, "TLS to metadata members");
     static final Key<Boolean> TLS = META_TLS_FILES
             .key("metaTls", "false", Syntax.flag())
             .describe("Whether members and gateways use TLS with certificates to members; the same for all of them.");

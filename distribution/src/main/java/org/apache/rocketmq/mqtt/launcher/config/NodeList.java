@@ -48,7 +48,7 @@ public record NodeList(
         if (addresses.isEmpty()) {
             return Optional.empty();
         }
-        for (Key<List<String>> other : List.of(ClusterKeys.META_MEMBERS, MetaKeys.GROUP)) {
+        for (Key<List<String>> other : List.of(ClusterKeys.META_MEMBERS, MetaKeys.MEMBERS_ADDRESS)) {
             if (!checked.get(other).isEmpty()) {
                 checked.fault(
                         other,

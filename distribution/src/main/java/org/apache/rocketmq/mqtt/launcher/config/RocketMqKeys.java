@@ -12,7 +12,7 @@ import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 final class RocketMqKeys {
     private RocketMqKeys() {}
 
-    static final KeyGroup CLUSTER = new KeyGroup(SERVICE, "RocketMQ cluster");
+    static final KeySection CLUSTER = new KeySection(SERVICE, "RocketMQ cluster");
     static final Key<List<String>> NAME_SERVERS = CLUSTER.key("NAMESRV_ADDR", "127.0.0.1:9876", Syntax.addresses())
             .describe("Addresses of the RocketMQ name servers.");
     static final Key<String> CLUSTER_NAME = CLUSTER.key("rocketmqCluster", "", Syntax.anyText())
@@ -27,7 +27,7 @@ final class RocketMqKeys {
     static final Key<Duration> REFRESH_INTERVAL = CLUSTER.key("refreshIntervalMs", "5000", Syntax.millis(100, 600_000))
             .describe("How often the gateway asks the name servers for brokers and topics.");
 
-    static final KeyGroup TOPICS = new KeyGroup(SERVICE, "Topics in RocketMQ");
+    static final KeySection TOPICS = new KeySection(SERVICE, "Topics in RocketMQ");
     static final Key<String> DEFAULT_PARENT_TOPIC = TOPICS.key("defaultParentTopic", "MQTT_DEFAULT", Syntax.topic())
             .describe("Stores messages if the first level of their MQTT topic has no RocketMQ topic.");
     static final Key<Boolean> AUTO_CREATE_TOPICS = TOPICS.key("autoCreateTopics", "true", Syntax.flag())
@@ -49,7 +49,7 @@ final class RocketMqKeys {
     static final Key<String> CLIENT_RETRY_TOPIC = TOPICS.key("clientRetryTopic", "MQTT_CLIENT_RETRY", Syntax.topic())
             .describe("Internal topic for messages that clients did not acknowledge.");
 
-    static final KeyGroup STORAGE = new KeyGroup(SERVICE, "Storing and reading messages");
+    static final KeySection STORAGE = new KeySection(SERVICE, "Storing and reading messages");
     static final Key<Duration> STORE_TIMEOUT = STORAGE.key("storeTimeoutMs", "10000", Syntax.millis(0, 600_000))
             .describe("How long the gateway tries to store a message before it disconnects the publisher.");
     static final Key<Duration> SEND_TIMEOUT = STORAGE.key("sendTimeoutMs", "3000", Syntax.millis(100, 60_000))
@@ -88,7 +88,7 @@ final class RocketMqKeys {
     static final Key<Long> PENDING_MEMORY = STORAGE.key("pendingMemoryBytes", "0", Syntax.bytes(1 << 16))
             .describe("Memory for messages that are on their way to a broker; 0: a quarter of the heap.");
 
-    static final KeyGroup TLS = new KeyGroup(SERVICE, "TLS to RocketMQ");
+    static final KeySection TLS = new KeySection(SERVICE, "TLS to RocketMQ");
     static final Key<Boolean> TLS_ENABLED = TLS.key("rocketmqTls", "false", Syntax.flag())
             .describe("Whether the gateway uses TLS to name servers and brokers.");
     static final Key<String> TLS_TRUST = TLS.key("rocketmqTlsTrust", "", Syntax.pathOrNone())

@@ -119,9 +119,9 @@ public record Settings(
     /**
      * Where the metadata is.
      *
-     * @param members {@code host:port} of each member of the group; empty: the metadata is inside the gateway
-     * @param own the member inside the gateway; with a separate group, only its {@link MetaSettings.Timing} apply
-     * @param tls to a separate group; empty: no TLS
+     * @param members {@code host:port} of each member of the partition; empty: the metadata is inside the gateway
+     * @param own the member inside the gateway; with a separate partition, only its {@link MetaSettings.Timing} apply
+     * @param tls to a separate partition; empty: no TLS
      * @param patience how long to wait for the metadata at start
      * @param nodeName of this gateway; empty: the gateway generates a name and keeps it in {@code nodeDirectory}
      * @param nodeDirectory folder of this gateway only
@@ -139,7 +139,7 @@ public record Settings(
             List<List<String>> furtherGroups,
             Optional<NodeList> nodes) {
 
-        /** With one group. */
+        /** With one partition. */
         public MetadataChoice(
                 List<String> members,
                 MetaSettings own,
@@ -174,7 +174,7 @@ public record Settings(
             this(members, own, tls, patience, nodeName, nodeDirectory, false);
         }
 
-        /** The members of the root, and then of each further group. */
+        /** The members of the root, and then of each further partition. */
         public List<List<String>> groups() {
             return Stream.concat(Stream.of(members), furtherGroups.stream()).toList();
         }
@@ -196,8 +196,8 @@ public record Settings(
         checkWatermarks(checked);
         Optional<InetAddress> unused = checked.address(ListenerKeys.BIND_ADDRESS);
         Optional<NodeList> nodes = NodeList.of(checked);
-        checkGroup(checked);
-        checkFurtherGroups(checked);
+        checkPartition(checked);
+        checkFurtherPartitions(checked);
         checkQueueChoice(checked);
         ClusterAccess.Tls brokerTls = ClusterTls.ofBrokers(checked);
         AdminSettings admin = AdminSettings.of(checked, AdminKeys.ADDRESS, AdminKeys.PORT);
@@ -279,9 +279,9 @@ public record Settings(
         }
     }
 
-    /** Without {@code metaAddr}, a gateway would ignore a configured metadata group and start with empty metadata. */
-    private static void checkGroup(Validation checked) {
-        for (Key<?> key : List.of(MetaKeys.SELF, MetaKeys.GROUP)) {
+    /** Without {@code metaAddr}, a gateway would ignore a configured metadata partition and start with empty metadata. */
+    private static void checkPartition(Validation checked) {
+        for (Key<?> key : List.of(MetaKeys.SELF, MetaKeys.MEMBERS_ADDRESS)) {
             if (checked.isSet(key) && ClusterSettings.members(checked).isEmpty()) {
                 checked.missing(ClusterKeys.META_MEMBERS, "the members, because of " + checked.setting(key));
                 return;
@@ -289,7 +289,7 @@ public record Settings(
         }
     }
 
-    private static void checkFurtherGroups(Validation checked) {
+    private static void checkFurtherPartitions(Validation checked) {
         if (checked.get(ClusterKeys.META_GROUPS).isEmpty()) {
             return;
         }

@@ -14,7 +14,7 @@ import org.apache.rocketmq.mqtt.api.signin.SignInSettings;
 final class SignInKeys {
     private SignInKeys() {}
 
-    static final KeyGroup SIGN_IN = new KeyGroup(ConfigFile.SERVICE, "Sign-in of operators");
+    static final KeySection SIGN_IN = new KeySection(ConfigFile.SERVICE, "Sign-in of operators");
 
     static final Key<Duration> DURATION = SIGN_IN.key(
                     "signInSeconds",

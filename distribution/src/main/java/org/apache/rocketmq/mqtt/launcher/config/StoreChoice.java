@@ -32,7 +32,7 @@ final class StoreChoice {
         }
         Stream.concat(
                         Stream.of(RocketMqKeys.CLUSTER, RocketMqKeys.TOPICS, RocketMqKeys.STORAGE, RocketMqKeys.TLS)
-                                .flatMap(group -> group.keys().stream()),
+                                .flatMap(section -> section.keys().stream()),
                         Stream.of(AclKeys.CLOSED_TOPICS, AclKeys.OPEN_TOPICS))
                 .filter(checked::isSet)
                 .forEach(key ->

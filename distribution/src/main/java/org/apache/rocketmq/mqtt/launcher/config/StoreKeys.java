@@ -5,7 +5,7 @@ package org.apache.rocketmq.mqtt.launcher.config;
 final class StoreKeys {
     private StoreKeys() {}
 
-    static final KeyGroup STORE = new KeyGroup(ConfigFile.SERVICE, "Another store than RocketMQ");
+    static final KeySection STORE = new KeySection(ConfigFile.SERVICE, "Another store than RocketMQ");
 
     static final Key<String> CLASS = STORE.key("storeClass", "", Syntax.className())
             .describe("Your own store class, in a jar in `ext/`, instead of RocketMQ; see docs/guides/stores.md.");

@@ -244,15 +244,15 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
         });
     }
 
-    static Syntax<List<List<String>>> groupsOrNone(int most) {
+    static Syntax<List<List<String>>> partitionsOrNone(int most) {
         return new Syntax<>(
                 "at most " + most
                         + " groups separated by ;, each with host:port of its members separated by , and each once; or empty",
                 text -> Optional.of(split(text, ";").stream()
-                                .map(group -> split(group, ","))
+                                .map(partition -> split(partition, ","))
                                 .toList())
-                        .filter(groups -> groups.size() <= most
-                                && groups.stream().noneMatch(List::isEmpty)
+                        .filter(partitions -> partitions.size() <= most
+                                && partitions.stream().noneMatch(List::isEmpty)
                                 && addressesOrNone().parse(text).isPresent()));
     }
 

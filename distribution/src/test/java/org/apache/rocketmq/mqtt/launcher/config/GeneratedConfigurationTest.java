@@ -97,7 +97,7 @@ final class GeneratedConfigurationTest {
         text.append("\n# ======== " + COMMON_TITLE + " ========\n");
         commonIn(file).forEach(key -> text.append('\n').append(sample(key)));
         text.append("\n# ======== All other keys ========\n");
-        for (KeyGroup group : Keys.GROUPS) {
+        for (KeySection group : Keys.SECTIONS) {
             if (group.file() == file) {
                 text.append("\n# ---- ").append(plain(group.title())).append(" ----\n");
                 others(group).forEach(key -> text.append('\n').append(sample(key)));
@@ -138,7 +138,7 @@ final class GeneratedConfigurationTest {
         return COMMON.stream().filter(key -> key.file() == file);
     }
 
-    private static Stream<Key<?>> others(KeyGroup group) {
+    private static Stream<Key<?>> others(KeySection group) {
         return group.keys().stream().filter(key -> !COMMON.contains(key));
     }
 
@@ -153,7 +153,7 @@ final class GeneratedConfigurationTest {
     }
 
     /** Leads from a group to those of its keys that stand apart. */
-    private static String seeAlso(KeyGroup group) {
+    private static String seeAlso(KeySection group) {
         String names = group.keys().stream()
                 .filter(COMMON::contains)
                 .map(key -> "`" + key.name() + "`")
@@ -162,7 +162,7 @@ final class GeneratedConfigurationTest {
     }
 
     private static String contents() {
-        return Keys.GROUPS.stream()
+        return Keys.SECTIONS.stream()
                 .map(group -> "- [" + group.title() + "](#" + anchor(group.title()) + ")\n")
                 .collect(Collectors.joining("", "", "- [Keys without effect](#keys-without-effect)\n"));
     }
@@ -173,7 +173,7 @@ final class GeneratedConfigurationTest {
 
     private static String tables() {
         StringBuilder text = new StringBuilder();
-        for (KeyGroup group : Keys.GROUPS) {
+        for (KeySection group : Keys.SECTIONS) {
             text.append("\n## ").append(group.title()).append("\n\n");
             text.append("In `conf/").append(group.file().fileName()).append('`');
             text.append(seeAlso(group)).append(":\n\n").append(COLUMNS);

@@ -43,8 +43,8 @@ final class KubernetesManifestsTest {
 
         assertThat(member.warnings()).isEmpty();
         assertThat(gateway.warnings()).isEmpty();
-        assertThat(member.get(MetaKeys.GROUP)).hasSize(3).contains(member.get(MetaKeys.SELF));
-        assertThat(gateway.metadata().members()).isEqualTo(member.get(MetaKeys.GROUP));
+        assertThat(member.get(MetaKeys.MEMBERS_ADDRESS)).hasSize(3).contains(member.get(MetaKeys.SELF));
+        assertThat(gateway.metadata().members()).isEqualTo(member.get(MetaKeys.MEMBERS_ADDRESS));
         assertThat(gateway.metadata().nodeName()).isEqualTo("mqtt-gateway-0");
         assertThat(front.front().gateways())
                 .containsExactly("mqtt-gateway:" + link.address().getPort());

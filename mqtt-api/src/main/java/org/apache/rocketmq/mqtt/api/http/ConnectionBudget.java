@@ -33,7 +33,7 @@ final class ConnectionBudget {
     void add(Channel channel) {
         open.add(channel);
         if (open.size() > most) {
-            Channel oldest = oldestOfLargestGroup();
+            Channel oldest = oldestOfLargestShare();
             open.remove(oldest);
             rejections.add(Rejections.Reason.CROWDED, oldest);
             oldest.close();
@@ -44,7 +44,7 @@ final class ConnectionBudget {
         open.remove(channel);
     }
 
-    private Channel oldestOfLargestGroup() {
+    private Channel oldestOfLargestShare() {
         List<Channel> ofTenant = FairShares.largest(
                 open, each -> Objects.requireNonNullElse(each.attr(TENANT).get(), Tenant.DEFAULT));
         return FairShares.largest(ofTenant, ConnectionBudget::address).get(0);

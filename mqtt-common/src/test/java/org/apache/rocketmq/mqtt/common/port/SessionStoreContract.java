@@ -460,7 +460,7 @@ public abstract class SessionStoreContract {
         Claim claim = claim(false).claim();
         write(
                 claim,
-                queue.marks().stream()
+                queue.pseudoFilters().stream()
                         .map(mark -> subscribed(mark.value(), "q"))
                         .toArray(SessionChange[]::new));
 

@@ -43,7 +43,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
     private final BridgeServices services;
     private final Forward forward;
     private final Bridge bridge;
-    private final BridgeMarks marks;
+    private final LoopGuard loopGuard;
     private final Tenant tenant;
     private final EventExecutor loop;
     private final RetainedWrites writes;
@@ -83,7 +83,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
             SessionStore.Claim claim,
             RetainedWrites writes,
             OutboundMessages outbound,
-            BridgeMarks marks,
+            LoopGuard loopGuard,
             BridgeState state) {
         this.services = services;
         this.forward = forward;
@@ -92,7 +92,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
         this.loop = writes.loop;
         this.writes = writes;
         this.outbound = outbound;
-        this.marks = marks;
+        this.loopGuard = loopGuard;
         this.state = state;
         this.inbound = new InboundMessages(services, bridge, claim, writes, this);
     }
@@ -145,7 +145,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
                 return;
             }
             isSubscribed &= hasSession;
-            marks.connected(terms);
+            loopGuard.connected(terms);
             if (!hasSession
                     && terms.retains()
                     && bridge.retain()
@@ -249,7 +249,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
     @Override
     public void received(Message message, @Nullable String fault, Runnable done) {
         onLoop(() -> {
-            if (marks.isEcho(message)) {
+            if (loopGuard.isEcho(message)) {
                 state.limited("the server sends messages of the bridge back, which the bridge drops");
                 done.run();
             } else {

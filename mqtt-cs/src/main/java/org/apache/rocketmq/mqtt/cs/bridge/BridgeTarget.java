@@ -41,7 +41,7 @@ public final class BridgeTarget implements ForwardTarget {
     private final EventExecutor loop;
     private final BridgeState state;
     private final RetainedWrites writes;
-    private final BridgeMarks marks;
+    private final LoopGuard loopGuard;
     private final OutboundMessages outbound;
     private CompletionStage<Void> ended = CompletableFuture.completedStage(null);
     private @Nullable BridgeConnection connection;
@@ -58,8 +58,8 @@ public final class BridgeTarget implements ForwardTarget {
         this.loop = loop;
         this.state = new BridgeState(forward, services);
         this.writes = new RetainedWrites(services.ports().retained(), Forward.sessionOf(forward.name()), loop);
-        this.marks = new BridgeMarks(bridge);
-        this.outbound = new OutboundMessages(services, bridge, writes, marks, state);
+        this.loopGuard = new LoopGuard(bridge);
+        this.outbound = new OutboundMessages(services, bridge, writes, loopGuard, state);
     }
 
     @Override
@@ -72,7 +72,7 @@ public final class BridgeTarget implements ForwardTarget {
             return;
         }
         long begin = services.host().nanos();
-        BridgeConnection next = new BridgeConnection(services, forward, claim, writes, outbound, marks, state);
+        BridgeConnection next = new BridgeConnection(services, forward, claim, writes, outbound, loopGuard, state);
         BridgeConnection last = connection;
         connection = next;
         MissedRetained missed = endedBySecond < MOST_ENDED_BY_SECOND
@@ -108,7 +108,7 @@ public final class BridgeTarget implements ForwardTarget {
                 || !Forward.isSession(publisher)
                 || (bridge.relays()
                         && !publisher.equals(Forward.sessionOf(forward.name()))
-                        && !BridgeMarks.hasCrossed(message, bridge));
+                        && !LoopGuard.hasCrossed(message, bridge));
     }
 
     @Override

@@ -40,7 +40,7 @@ final class OutboundMessages {
     private final BridgeServices services;
     private final RetainedWrites writes;
     private final Bridge bridge;
-    private final BridgeMarks marks;
+    private final LoopGuard loopGuard;
     private final BridgeState state;
     private final EventExecutor loop;
     private final SendPace pace;
@@ -89,11 +89,11 @@ final class OutboundMessages {
     }
 
     OutboundMessages(
-            BridgeServices services, Bridge bridge, RetainedWrites writes, BridgeMarks marks, BridgeState state) {
+            BridgeServices services, Bridge bridge, RetainedWrites writes, LoopGuard loopGuard, BridgeState state) {
         this.writes = writes;
         this.services = services;
         this.bridge = bridge;
-        this.marks = marks;
+        this.loopGuard = loopGuard;
         this.state = state;
         this.loop = writes.loop;
         this.pace = new SendPace(loop.ticker()::nanoTime);
@@ -186,8 +186,8 @@ final class OutboundMessages {
 
     private void send(Publication next, RemoteClient.Connection open) {
         inFlight.add(next);
-        Message message =
-                marks.outbound(next.item.message(), next.write == null ? next.message : next.write.send(next.message));
+        Message message = loopGuard.outbound(
+                next.item.message(), next.write == null ? next.message : next.write.send(next.message));
         // in a later task, so that answers which are there at once cause no recursion
         CompletionStage<?> unused = open.publish(message)
                 .whenComplete((refusal, fault) -> PortCall.execute(loop, () -> {

@@ -51,7 +51,7 @@ record GroupFields(LightQueues queues) {
     }
 
     SessionChange set(Flag flag, boolean isSet) {
-        return mark(new TopicFilter(flag.stored), isSet);
+        return pseudoFilter(new TopicFilter(flag.stored), isSet);
     }
 
     static OrderBy orderIn(SessionState state) {
@@ -64,7 +64,7 @@ record GroupFields(LightQueues queues) {
     }
 
     SessionChange set(OrderBy order, boolean isSet) {
-        return mark(
+        return pseudoFilter(
                 new TopicFilter(ORDER
                         + URLEncoder.encode(order.name(), StandardCharsets.UTF_8)
                                 .replace("+", "%20")),
@@ -83,8 +83,8 @@ record GroupFields(LightQueues queues) {
                         HANDOVER, Base64.getEncoder().encodeToString(HANDOVER_FORMAT.encode(handover)));
     }
 
-    /** Also for the marks of a {@link QueueDefinition}. */
-    SessionChange mark(TopicFilter filter, boolean isSet) {
+    /** Also for the pseudo filters of a {@link QueueDefinition}. */
+    SessionChange pseudoFilter(TopicFilter filter, boolean isSet) {
         QueueName queue = queues.queueOf(filter);
         return isSet
                 ? new SessionChange.Subscribed(filter, Qos.AT_MOST_ONCE, queue, StartPoint.EARLIEST)

@@ -55,7 +55,7 @@ final class QueueSession extends GroupSession {
     private static final long COUNT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Earlier releases store it. */
-    private static final String OBSOLETE_MARK = QueueDefinition.IN_USE + "-until/";
+    private static final String OBSOLETE_FILTER = QueueDefinition.IN_USE + "-until/";
 
     /** Completes when the messages that were in flight wait for members again. */
     final CompletableFuture<Void> resumed = new CompletableFuture<>();
@@ -112,7 +112,7 @@ final class QueueSession extends GroupSession {
             resumed.complete(null);
             return;
         }
-        writer().add(fields().mark(QueueDefinition.IN_USE, true));
+        writer().add(fields().pseudoFilter(QueueDefinition.IN_USE, true));
         call(
                 () -> Stages.all(definition.filters().stream()
                                 .map(this::addRoute)
@@ -130,7 +130,7 @@ final class QueueSession extends GroupSession {
                     now, this, () -> queues.currentPoint(loop.host().nanos()));
         }
         stored.subscriptions().keySet().stream()
-                .filter(each -> each.value().startsWith(OBSOLETE_MARK))
+                .filter(each -> each.value().startsWith(OBSOLETE_FILTER))
                 .forEach(this::remove);
     }
 
@@ -436,15 +436,15 @@ final class QueueSession extends GroupSession {
         Set<TopicFilter> all = new HashSet<>();
         if (definition != null) {
             all.addAll(definition.filters());
-            all.addAll(definition.marks());
+            all.addAll(definition.pseudoFilters());
             all.add(QueueDefinition.IN_USE);
         }
         return all;
     }
 
     private void add(TopicFilter filter, StartPoint from) {
-        if (QueueDefinition.isMark(filter)) {
-            writer().add(fields().mark(filter, true));
+        if (QueueDefinition.isPseudoFilter(filter)) {
+            writer().add(fields().pseudoFilter(filter, true));
         } else {
             writer().add(new SessionChange.Subscribed(filter, QOS, queues.queueOf(filter), from));
             read(filter, from);
@@ -525,7 +525,7 @@ final class QueueSession extends GroupSession {
         return store(Objects.requireNonNull(definition()).without(passed), StartPoint.EARLIEST);
     }
 
-    /** The metadata finds the time in the marks. */
+    /** The metadata finds the time in the pseudo filters. */
     @Override
     long lastMemberLeft(boolean isAbandoned) {
         return ClaimRequest.LONGEST;

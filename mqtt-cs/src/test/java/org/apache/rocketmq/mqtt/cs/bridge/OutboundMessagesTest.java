@@ -47,7 +47,7 @@ final class OutboundMessagesTest {
             services,
             bridge,
             new RetainedWrites(null, new ClientId("session"), loop.eventLoop()),
-            new BridgeMarks(bridge),
+            new LoopGuard(bridge),
             new BridgeState(Forward.ofBridge("b", URI.create("mqtt://other.invalid"), List.of(), 0, bridge), services));
     private final List<String> sent = new ArrayList<>();
     private final List<CompletableFuture<Optional<String>>> refusals = new ArrayList<>();

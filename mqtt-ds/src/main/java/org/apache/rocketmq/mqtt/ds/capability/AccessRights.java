@@ -7,7 +7,7 @@ import java.util.List;
 public final class AccessRights {
 
     /** The consumer group that gateways pull with. */
-    public static final String GROUP = "CID_RMQ_SYS_MQTT_PULL";
+    public static final String CONSUMER_GROUP = "CID_RMQ_SYS_MQTT_PULL";
 
     /** Prefix of the topics that {@code bin/mqtt.sh check} creates and deletes. */
     public static final String CHECK_TOPICS = "MQTT_CHECK_";
@@ -29,7 +29,7 @@ public final class AccessRights {
                 String.format(MQADMIN, nameServers, cluster, user, "Topic:*", "Pub,Sub,Get,Create"),
                 String.format(
                         MQADMIN, nameServers, cluster, user, "Topic:%LMQ%*,Topic:" + CHECK_TOPICS + "*", "Delete"),
-                String.format(MQADMIN, nameServers, cluster, user, "Group:" + GROUP, "Sub,Get"),
+                String.format(MQADMIN, nameServers, cluster, user, "Group:" + CONSUMER_GROUP, "Sub,Get"),
                 String.format(MQADMIN, nameServers, cluster, user, "Cluster:" + cluster, "Get"));
     }
 

@@ -188,7 +188,7 @@ final class BrokerTrial {
             rows.want(
                     "the ends of many queues",
                     "a returning fleet costs more requests",
-                    new Request("Get on Group:" + AccessRights.GROUP, messages::findManyEnds));
+                    new Request("Get on Group:" + AccessRights.CONSUMER_GROUP, messages::findManyEnds));
         }
         if (SendSupport.of(facts).largestBatch() > 0) {
             rows.need(

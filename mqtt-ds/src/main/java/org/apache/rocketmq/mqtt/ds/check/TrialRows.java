@@ -43,9 +43,11 @@ final class TrialRows {
             TrialResult result = Answers.to(request.call());
             if (result.isForbidden()) {
                 // each pull needs a right on the group too
-                boolean isOfGroup = result.answer().contains(AccessRights.GROUP)
-                        && !request.right().endsWith(AccessRights.GROUP);
-                denied.putIfAbsent(isOfGroup ? "Sub on Group:" + AccessRights.GROUP : request.right(), result.answer());
+                boolean isOfConsumerGroup = result.answer().contains(AccessRights.CONSUMER_GROUP)
+                        && !request.right().endsWith(AccessRights.CONSUMER_GROUP);
+                denied.putIfAbsent(
+                        isOfConsumerGroup ? "Sub on Group:" + AccessRights.CONSUMER_GROUP : request.right(),
+                        result.answer());
             }
             if (!result.isDone()) {
                 return result;

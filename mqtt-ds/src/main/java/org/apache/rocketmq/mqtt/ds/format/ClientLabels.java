@@ -14,7 +14,7 @@ public final class ClientLabels {
 
     private ClientLabels() {}
 
-    public static void putGroup(ClientId client, Map<String, String> properties) {
+    public static void putMessageGroup(ClientId client, Map<String, String> properties) {
         properties.put(MessageConst.PROPERTY_SHARDING_KEY, orHash(client.value(), client));
     }
 

@@ -103,7 +103,7 @@ final class PropertyRules {
 
     /** The client that chooses the queue; null if the MQTT topic does. Brokers compact each queue by itself. */
     @Nullable
-    ClientId groupOf(SenderKey sender) {
+    ClientId messageGroupOf(SenderKey sender) {
         return sender.use().choosesQueue() && !isCompacted(sender.parent()) ? sender.publisher() : null;
     }
 
@@ -115,7 +115,7 @@ final class PropertyRules {
     private void addClientId(SenderKey sender, Map<String, String> properties) {
         ClientId client = sender.publisher();
         if (client != null && sender.use().choosesQueue()) {
-            ClientLabels.putGroup(Tenant.local(client), properties);
+            ClientLabels.putMessageGroup(Tenant.local(client), properties);
         }
         if (client == null || !sender.use().isKey()) {
             return;

@@ -311,7 +311,7 @@ record SendAttempts(SenderKey key, SendContext context) {
 
     /** Selects the queue at a broker. */
     private int hash() {
-        ClientId client = context.rules().groupOf(key);
+        ClientId client = context.rules().messageGroupOf(key);
         return (client == null ? key.topic().value() : client.value()).hashCode();
     }
 

@@ -34,7 +34,7 @@ final class ClientLabelsTest {
 
     private static Map<String, String> labels(String client, Map<String, String> others) {
         Map<String, String> properties = new HashMap<>(others);
-        ClientLabels.putGroup(new ClientId(client), properties);
+        ClientLabels.putMessageGroup(new ClientId(client), properties);
         ClientLabels.addKey(new ClientId(client), properties);
         return properties;
     }

@@ -47,7 +47,7 @@ final class MemberConnection implements MemberLink {
     private static final TimeDuration TIMEOUT = TimeDuration.valueOf(10, TimeUnit.SECONDS);
 
     private final RaftPeer peer;
-    private final GroupResolver group;
+    private final PartitionResolver partition;
     private final GrpcFactory factory;
     private final Executor closer;
     private final ClientId clientId = ClientId.randomId();
@@ -67,10 +67,10 @@ final class MemberConnection implements MemberLink {
 
     private record Connection(RaftClientRpc rpc, AtomicLong answers) {}
 
-    /** @param factory creates the connections to all members of a group */
-    MemberConnection(String address, GroupResolver group, GrpcFactory factory, Executor closer) {
+    /** @param factory creates the connections to all members of a partition */
+    MemberConnection(String address, PartitionResolver partition, GrpcFactory factory, Executor closer) {
         this.peer = RaftMembers.peer(address);
-        this.group = group;
+        this.partition = partition;
         this.factory = factory;
         this.closer = closer;
     }
@@ -84,7 +84,8 @@ final class MemberConnection implements MemberLink {
             // The library's own refusal of a follower would end the connection. The state machine's does not.
             case LEADER_CHECK -> RaftClientRequest.staleReadRequestType(0);
         };
-        return group.idFrom(peer.getAddress())
+        return partition
+                .idFrom(peer.getAddress())
                 .thenCompose(id -> send(id, lane, type, RaftMembers.message(request)))
                 .thenApply(MemberConnection::content);
     }

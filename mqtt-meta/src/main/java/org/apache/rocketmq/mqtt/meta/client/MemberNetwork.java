@@ -13,7 +13,7 @@ public interface MemberNetwork extends AutoCloseable {
     /** Registers the listener that receives the addresses which members name, on any thread. */
     default void onMembers(Consumer<List<String>> listener) {}
 
-    /** Blocks for some seconds. Fails with category FATAL if the members belong to several groups. */
+    /** Blocks for some seconds. Fails with category FATAL if the members belong to several partitions. */
     default void check(List<String> addresses) {}
 
     default boolean usesTls() {

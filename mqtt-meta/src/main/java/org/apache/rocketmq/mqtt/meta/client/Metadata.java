@@ -41,19 +41,19 @@ import org.apache.rocketmq.mqtt.meta.client.lease.NodeLease;
 import org.apache.rocketmq.mqtt.meta.client.lease.NodeNameClaim;
 import org.apache.rocketmq.mqtt.meta.client.lease.RunEnds;
 import org.apache.rocketmq.mqtt.meta.client.lease.Transport;
-import org.apache.rocketmq.mqtt.meta.client.partitions.GroupCheck;
-import org.apache.rocketmq.mqtt.meta.client.partitions.GroupClient;
-import org.apache.rocketmq.mqtt.meta.client.partitions.GroupRepair;
-import org.apache.rocketmq.mqtt.meta.client.partitions.GroupSweep;
-import org.apache.rocketmq.mqtt.meta.client.partitions.Groups;
-import org.apache.rocketmq.mqtt.meta.client.partitions.GroupsInUse;
 import org.apache.rocketmq.mqtt.meta.client.partitions.MetaClientDirectory;
 import org.apache.rocketmq.mqtt.meta.client.partitions.MetaSessionStore;
-import org.apache.rocketmq.mqtt.meta.client.partitions.RetainedOfGroups;
-import org.apache.rocketmq.mqtt.meta.client.partitions.RoutesOfGroups;
+import org.apache.rocketmq.mqtt.meta.client.partitions.PartitionCheck;
+import org.apache.rocketmq.mqtt.meta.client.partitions.PartitionClient;
+import org.apache.rocketmq.mqtt.meta.client.partitions.PartitionRepair;
+import org.apache.rocketmq.mqtt.meta.client.partitions.PartitionSweep;
+import org.apache.rocketmq.mqtt.meta.client.partitions.Partitions;
+import org.apache.rocketmq.mqtt.meta.client.partitions.PartitionsInUse;
+import org.apache.rocketmq.mqtt.meta.client.partitions.RetainedOfPartitions;
+import org.apache.rocketmq.mqtt.meta.client.partitions.RoutesOfPartitions;
 import org.apache.rocketmq.mqtt.meta.client.partitions.SessionMover;
 import org.apache.rocketmq.mqtt.meta.client.partitions.TenantSweep;
-import org.apache.rocketmq.mqtt.meta.client.partitions.WillsOfGroups;
+import org.apache.rocketmq.mqtt.meta.client.partitions.WillsOfPartitions;
 import org.apache.rocketmq.mqtt.meta.client.routes.RouteBarrier;
 import org.apache.rocketmq.mqtt.meta.client.routes.RoutePoller;
 import org.apache.rocketmq.mqtt.meta.client.routes.RouteReplica;
@@ -91,16 +91,16 @@ public final class Metadata implements AutoCloseable {
     private static final long RETRY_MILLIS = 1_000;
 
     private final @Nullable MetaMember member;
-    private final Groups groups;
+    private final Partitions partitions;
     private final NodeLease lease;
     private final NodeNameClaim nodeName;
 
     /** Of the root. */
     private final MetaOperations meta;
 
-    private final GroupsInUse inUse;
-    private final RetainedOfGroups divided;
-    private final @Nullable GroupSweep sweep;
+    private final PartitionsInUse inUse;
+    private final RetainedOfPartitions divided;
+    private final @Nullable PartitionSweep sweep;
     private final MetaSessionStore sessions;
     private final WillStore wills;
     private final RetainedStore retained;
@@ -129,7 +129,7 @@ public final class Metadata implements AutoCloseable {
 
     /**
      * @param member member that this object starts and closes; null if there is none
-     * @param transports by the number of their group
+     * @param transports by the number of their partition
      */
     Metadata(
             @Nullable MetaMember member,
@@ -162,14 +162,14 @@ public final class Metadata implements AutoCloseable {
         EarlierMembers earlier = new EarlierMembers(nodes);
         nodes.listenToRevisions(earlier::clusterChanged);
         RunEnds runEnds = new RunEnds(senders, node, scheduler, this::isOpen);
-        IntFunction<GroupClient> connect = number -> {
+        IntFunction<PartitionClient> connect = number -> {
             Transport transport = transports.get(number);
             RouteReplica replica = new RouteReplica(node, meters, host);
             Consumer<ClusterState> ends = state -> runEnds.changed(number, state);
             RoutePoller poller = new RoutePoller(
                     transport,
                     replica,
-                    lease.inGroup(number),
+                    lease.inPartition(number),
                     number == Homes.ROOT ? ends.andThen(nodes::changed) : ends,
                     () -> hasWills(number),
                     report,
@@ -182,7 +182,7 @@ public final class Metadata implements AutoCloseable {
                     new RouteBarrier(transport, leaseMillis, meters, scheduler),
                     meters,
                     host);
-            return new GroupClient(
+            return new PartitionClient(
                     number,
                     transport,
                     replica,
@@ -198,20 +198,25 @@ public final class Metadata implements AutoCloseable {
                     new MetaWillStore(operations, node, lease::incarnation, scheduler),
                     new MetaRetainedStore(operations, node, lease, new RetainedLookups(operations::ask)));
         };
-        this.groups = new Groups(
+        this.partitions = new Partitions(
                 IntStream.range(0, transports.size()).mapToObj(connect).toList());
-        this.meta = groups.root().meta();
-        boolean isDivided = groups.size() > 1;
-        this.inUse = new GroupsInUse(groups);
-        SessionMover mover = new SessionMover(groups, inUse, lease, meters);
-        this.divided = new RetainedOfGroups(groups, inUse, meters);
-        this.sweep = isDivided ? new GroupSweep(groups, inUse, mover, divided, nodes, scheduler) : null;
-        this.wills = isDivided ? new WillsOfGroups(groups) : groups.root().wills();
-        this.routes = isDivided ? new RoutesOfGroups(groups) : groups.root().routes();
-        this.sessions = new MetaSessionStore(groups, mover, node, lease, scheduler);
+        this.meta = partitions.root().meta();
+        boolean isDivided = partitions.size() > 1;
+        this.inUse = new PartitionsInUse(partitions);
+        SessionMover mover = new SessionMover(partitions, inUse, lease, meters);
+        this.divided = new RetainedOfPartitions(partitions, inUse, meters);
+        this.sweep = isDivided ? new PartitionSweep(partitions, inUse, mover, divided, nodes, scheduler) : null;
+        this.wills = isDivided
+                ? new WillsOfPartitions(partitions)
+                : partitions.root().wills();
+        this.routes = isDivided
+                ? new RoutesOfPartitions(partitions)
+                : partitions.root().routes();
+        this.sessions = new MetaSessionStore(partitions, mover, node, lease, scheduler);
         this.retained =
-                new SharedRetainedReads(isDivided ? divided : groups.root().retained(), scheduler::after);
-        this.clients = new MetaClientDirectory(groups, timing.sessionExpiry().toMillis(), scheduler);
+                new SharedRetainedReads(isDivided ? divided : partitions.root().retained(), scheduler::after);
+        this.clients =
+                new MetaClientDirectory(partitions, timing.sessionExpiry().toMillis(), scheduler);
         this.bookmarks = new MetaBookmarks(meta, node, lease::incarnation);
         this.access = new MetaAccessStore(meta, nodes);
     }
@@ -286,49 +291,49 @@ public final class Metadata implements AutoCloseable {
     }
 
     /**
-     * The same with several Raft groups.
+     * The same with several partitions.
      *
-     * @param networks gives a new one for each group
-     * @param groups the members of the root, and then of each further group
+     * @param networks gives a new one for each partition
+     * @param partitions the members of the root, and then of each further partition
      */
     public static Metadata remote(
             Supplier<MemberNetwork> networks,
-            List<List<String>> groups,
+            List<List<String>> partitions,
             String node,
             String peerAddress,
             MetaSettings.Timing timing,
             Meters meters,
             Scheduler scheduler,
             Host host) {
-        if (groups.isEmpty()
-                || groups.size() > Homes.MOST_GROUPS
-                || groups.stream().anyMatch(List::isEmpty)) {
-            throw new IllegalArgumentException("members: " + groups + " (expected: at least one address for each of 1.."
-                    + Homes.MOST_GROUPS + " groups)");
+        if (partitions.isEmpty()
+                || partitions.size() > Homes.MOST_PARTITIONS
+                || partitions.stream().anyMatch(List::isEmpty)) {
+            throw new IllegalArgumentException("members: " + partitions
+                    + " (expected: at least one address for each of 1.." + Homes.MOST_PARTITIONS + " groups)");
         }
-        groups.forEach(MetaSettings::checkMembers);
-        List<Transport> transports = groups.stream()
+        partitions.forEach(MetaSettings::checkMembers);
+        List<Transport> transports = partitions.stream()
                 .<Transport>map(members -> new RemoteTransport(networks.get(), members, scheduler, host))
                 .toList();
         return new Metadata(null, transports, node, peerAddress, timing, meters, scheduler, host);
     }
 
     private void leaseLost() {
-        groups.all().forEach(group -> group.routes().lost());
+        partitions.all().forEach(partition -> partition.routes().lost());
         duties.lost();
         sessions.lost(); // at once, because another process may already have the node name and the clients
     }
 
     private void joinedAgain() {
         sessions.lost();
-        for (GroupClient group : groups.all()) {
-            group.routes().addAllAgain();
-            group.wills().reportAllAgain();
+        for (PartitionClient partition : partitions.all()) {
+            partition.routes().addAllAgain();
+            partition.wills().reportAllAgain();
         }
     }
 
-    private void hasWills(int group) {
-        groups.get(group).wills().onDue();
+    private void hasWills(int partition) {
+        partitions.get(partition).wills().onDue();
     }
 
     private boolean isOpen() {
@@ -348,14 +353,14 @@ public final class Metadata implements AutoCloseable {
         lease.offerOnly(ofMembers);
     }
 
-    /** Adds a member of the group that runs in this process to {@link #status} and {@link #problems}. */
+    /** Adds a member of the partition that runs in this process to {@link #status} and {@link #problems}. */
     public void reportOn(Supplier<Optional<MetaMember>> own) {
         memberOfNode = own;
     }
 
-    /** For tests: how many routes of a group this node holds before it asks for a summary. Call this before the start. */
+    /** For tests: how many routes of a partition this node holds before it asks for a summary. Call this before the start. */
     public void limitRoutes(int most) {
-        groups.all().forEach(group -> group.replica().limit(most));
+        partitions.all().forEach(partition -> partition.replica().limit(most));
     }
 
     /** {@linkplain #stayCompatibleWith Stays compatible with} release d44a9946. */
@@ -377,31 +382,32 @@ public final class Metadata implements AutoCloseable {
      *
      * @param patience maximum time for the start of the member, and for each answer of the metadata
      * @throws org.apache.rocketmq.mqtt.common.runtime.GatewayException of category RETRY if the metadata does not
-     *     answer in time, FATAL if another process uses the node name, the members belong to different groups, or restored groups do not fit together
+     *     answer in time, FATAL if another process uses the node name, the members belong to different partitions, or restored partitions do not fit together
      */
     public void start(Duration patience) throws IOException, InterruptedException {
         if (member != null) {
             member.start(patience);
         }
-        groups.all().forEach(group -> group.transport().check());
-        if (groups.size() > 1) {
-            GroupCheck.Found found = new GroupCheck(groups, patience, meta.host()).run();
-            new GroupRepair(groups, found, inUse, divided, patience).run();
-            lease.joinOnly(found.marks(), fault -> failure.accept(fault));
+        partitions.all().forEach(partition -> partition.transport().check());
+        if (partitions.size() > 1) {
+            PartitionCheck.Found found = new PartitionCheck(partitions, patience, meta.host()).run();
+            new PartitionRepair(partitions, found, inUse, divided, patience).run();
+            lease.joinOnly(found.bookmarks(), fault -> failure.accept(fault));
         }
-        for (GroupClient group : groups.all()) {
-            group.poller().load(patience);
+        for (PartitionClient partition : partitions.all()) {
+            partition.poller().load(patience);
         }
         nodeName.join(patience);
-        for (GroupClient group : groups.all()) {
-            group.poller().start(lease.inGroup(group.number()).joinedAt(), patience);
+        for (PartitionClient partition : partitions.all()) {
+            partition.poller().start(lease.inPartition(partition.number()).joinedAt(), patience);
         }
     }
 
     /** Whether the metadata answered in the last few seconds, and this node has a valid lease. */
     public boolean isReady() {
         return (member == null || member.isReady())
-                && groups.all().stream().allMatch(group -> group.poller().isFresh())
+                && partitions.all().stream()
+                        .allMatch(partition -> partition.poller().isFresh())
                 && lease.isRenewed();
     }
 
@@ -409,9 +415,9 @@ public final class Metadata implements AutoCloseable {
     public String status() {
         return "metadata " + (isReady() ? "ready " : "not ready ")
                 + (member == null
-                        ? groups.all().stream()
-                                .map(group ->
-                                        prefixOf(group) + group.transport().status())
+                        ? partitions.all().stream()
+                                .map(partition -> prefixOf(partition)
+                                        + partition.transport().status())
                                 .collect(Collectors.joining("; "))
                         : "embedded " + member.status())
                 + memberOfNode.get().map(own -> "; own " + own.status()).orElse("");
@@ -423,8 +429,9 @@ public final class Metadata implements AutoCloseable {
             return member.problems();
         }
         return Stream.concat(
-                        groups.all().stream()
-                                .flatMap(group -> problemsOf(group).stream().map(text -> prefixOf(group) + text)),
+                        partitions.all().stream()
+                                .flatMap(partition ->
+                                        problemsOf(partition).stream().map(text -> prefixOf(partition) + text)),
                         memberOfNode.get().stream()
                                 .flatMap(own -> Stream.concat(
                                         own.obstacle().map(why -> "the member of this node: " + why).stream(),
@@ -432,18 +439,19 @@ public final class Metadata implements AutoCloseable {
                 .toList();
     }
 
-    private List<String> problemsOf(GroupClient group) {
-        List<Answer.Member> members = group.transport().members();
+    private List<String> problemsOf(PartitionClient partition) {
+        List<Answer.Member> members = partition.transport().members();
         return members.isEmpty() && !isReady() ? List.of(MemberProblems.NO_LEADER) : MemberProblems.of(members);
     }
 
-    private static String prefixOf(GroupClient group) {
-        return group.number() == Homes.ROOT ? "" : "group " + group.number() + ": ";
+    private static String prefixOf(PartitionClient partition) {
+        return partition.number() == Homes.ROOT ? "" : "group " + partition.number() + ": ";
     }
 
     /** Counts the sessions, messages, routes and nodes of the cluster. */
     public CompletionStage<StatusCounts> counts() {
-        return groups.inEach(group -> group.meta().ask(new Query.Status()).thenApply(StatusCounts.class::cast))
+        return partitions
+                .inEach(partition -> partition.meta().ask(new Query.Status()).thenApply(StatusCounts.class::cast))
                 .thenApply(all -> all.stream().reduce(StatusCounts::plus).orElseThrow());
     }
 
@@ -474,7 +482,8 @@ public final class Metadata implements AutoCloseable {
 
     /** Sets the maximum ages of retained messages for the whole cluster, as soon as its members know the command. */
     public void limitRetained(FilterLimits maxAge) {
-        CompletionStage<?> unused = groups.inEach(group -> group.meta().done(new Command.LimitRetained(maxAge)))
+        CompletionStage<?> unused = partitions
+                .inEach(partition -> partition.meta().done(new Command.LimitRetained(maxAge)))
                 .whenComplete((outcomes, fault) -> {
                     if (fault != null) {
                         LOG.debug("retainedMaxAge is not stored yet: {}", fault.toString());
@@ -509,7 +518,7 @@ public final class Metadata implements AutoCloseable {
      * @param prepare deletes the queues of a tenant, which gateways may hold without a client; may be repeated
      */
     public void removeDeleted(Tenants tenants, Function<Tenant, CompletionStage<Void>> prepare) {
-        TenantSweep removal = new TenantSweep(groups, nodes.self(), tenants, prepare, scheduler);
+        TenantSweep removal = new TenantSweep(partitions, nodes.self(), tenants, prepare, scheduler);
         tenants.listen(removal::changed);
         duties.join(TenantSweep.DUTY, removal);
     }
@@ -538,9 +547,9 @@ public final class Metadata implements AutoCloseable {
         if (sweep != null) {
             sweep.close();
         }
-        for (GroupClient group : groups.all()) {
-            group.meta().close();
-            group.transport().close();
+        for (PartitionClient partition : partitions.all()) {
+            partition.meta().close();
+            partition.transport().close();
         }
         if (member != null) {
             member.close();

@@ -18,8 +18,8 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
-import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient;
 import org.apache.rocketmq.mqtt.meta.member.MemberWatch;
+import org.apache.rocketmq.mqtt.meta.member.PartitionAdminClient;
 import org.apache.rocketmq.mqtt.meta.member.RaftSetup;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RatisNetwork implements MemberNetwork {
 
-    /** The time for a member to answer about its group. */
+    /** The time for a member to answer about its partition. */
     private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(10);
 
     private final GrpcFactory factory;
-    private final GroupResolver group;
+    private final PartitionResolver partition;
     private final ExecutorService closer;
     private final ThreadScheduler names;
     private final Links links = new Links();
@@ -61,8 +61,10 @@ public final class RatisNetwork implements MemberNetwork {
         TlsIdentity identity = tls == null ? null : TlsIdentity.of(tls);
         Parameters parameters = RaftSetup.tls(identity);
         this.closer = host.newPool("mqtt-meta-closer", 1, Integer.MAX_VALUE);
-        this.group = new GroupResolver(
-                new GroupAdminClient(parameters, ANSWER_PATIENCE, host), addresses -> members.accept(addresses), host);
+        this.partition = new PartitionResolver(
+                new PartitionAdminClient(parameters, ANSWER_PATIENCE, host),
+                addresses -> members.accept(addresses),
+                host);
         this.factory = new GrpcFactory(parameters);
         this.tlsRefresh = identity == null ? null : scheduler.every(identity.refreshMillis(), identity::refresh);
         this.names = host.newScheduler("mqtt-meta-names");
@@ -71,7 +73,7 @@ public final class RatisNetwork implements MemberNetwork {
 
     @Override
     public MemberLink connect(String address) {
-        MemberConnection connection = new MemberConnection(address, group, factory, closer);
+        MemberConnection connection = new MemberConnection(address, partition, factory, closer);
         links.byAddress.put(address, connection);
         return connection;
     }
@@ -83,7 +85,7 @@ public final class RatisNetwork implements MemberNetwork {
 
     @Override
     public void check(List<String> addresses) {
-        group.check(addresses);
+        partition.check(addresses);
     }
 
     @Override
@@ -97,7 +99,7 @@ public final class RatisNetwork implements MemberNetwork {
             tlsRefresh.stop();
         }
         names.close();
-        group.close();
+        partition.close();
         closer.shutdown();
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The gateway's client of the metadata: how its parts are connected, and how a request reaches the leader of a Raft group. */
+/** The gateway's client of the metadata: how its parts are connected, and how a request reaches the leader of a partition. */
 @NullMarked
 package org.apache.rocketmq.mqtt.meta.client;
 

@@ -6,11 +6,11 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored session of a client without a connection, on its way to another group.
+ * The stored session of a client without a connection, on its way to another partition.
  *
  * @param epoch of its last claim
  * @param firstEpoch of its last CONNECT if the connection has moved since; otherwise 0
- * @param absentMillis time since the claim has ended; the clocks of two groups differ
+ * @param absentMillis time since the claim has ended; the clocks of two partitions differ
  */
 public record AbsentSession(
         long epoch,

@@ -79,7 +79,7 @@ public sealed interface Answer {
             long sessions, long claims, long retained, long routes, long nodes, long dueWills, long appliedIndex)
             implements Answer {
 
-        /** Adds those of a further group, which has the same nodes. */
+        /** Adds those of a further partition, which has the same nodes. */
         public StatusCounts plus(StatusCounts other) {
             return new StatusCounts(
                     sessions + other.sessions,
@@ -157,7 +157,7 @@ public sealed interface Answer {
     }
 
     /**
-     * A member of the group, and the time since the leader last heard from it.
+     * A member of the partition, and the time since the leader last heard from it.
      *
      * @param role its role in the Raft library, or {@link #JOINING}; may end with {@link #LOW_DISK} and {@link #DIFFERS}
      */

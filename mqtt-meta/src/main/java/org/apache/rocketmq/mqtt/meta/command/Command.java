@@ -283,8 +283,8 @@ public sealed interface Command {
     record RefuseGrowth() implements Command {}
 
     /**
-     * Counts the shapes of the next filters of a {@linkplain RouteShapes group}. Returns {@link Result.StillEnding} until the
-     * group has its summary, which it then keeps.
+     * Counts the shapes of the next filters of a {@linkplain RouteShapes branch}. Returns {@link Result.StillEnding} until the
+     * branch has its summary, which it then keeps.
      */
     record SummarizeRoutes(String group) implements Command {}
 
@@ -313,17 +313,17 @@ public sealed interface Command {
     record ExpireRetained() implements Command {}
 
     /**
-     * Tells a group its number, and how many groups there are at least. From then on it begins no session and retains no
-     * message whose {@linkplain Homes home} is another group. Returns {@link Result.Divided}. With one group, it only asks.
+     * Tells a partition its number, and how many partitions there are at least. From then on it begins no session and retains no
+     * message whose {@linkplain Homes home} is another partition. Returns {@link Result.Divided}. With one partition, it only asks.
      *
-     * @param isSettled whether the group has all its retained messages, and has or awaits each of its sessions
-     * @param epoch the later epochs of the group are higher
+     * @param isSettled whether the partition has all its retained messages, and has or awaits each of its sessions
+     * @param epoch the later epochs of the partition are higher
      */
     record Divide(int number, int groups, boolean isSettled, long epoch) implements Command {}
 
     /**
      * Begins to move a session without a claim. Its home returns {@link Result.Awaited}, unless it knows that no earlier
-     * group has the session. Another group returns {@link Result.Elsewhere}, unless it must keep the session.
+     * partition has the session. Another partition returns {@link Result.Elsewhere}, unless it must keep the session.
      */
     record LocateSession(ClientId client) implements Command {}
 
@@ -334,28 +334,28 @@ public sealed interface Command {
     record DropSession(ClientId client, long epoch, Result.Copied copy) implements Command {}
 
     /**
-     * Deletes a session and its will after a restore, because a later group has a later state. A session that is just
+     * Deletes a session and its will after a restore, because a later partition has a later state. A session that is just
      * moving stays.
      *
-     * @param epoch of the last CONNECT that the later group knows
+     * @param epoch of the last CONNECT that the later partition knows
      */
     record DiscardSession(ClientId client, long epoch, Result.Copied copy) implements Command {}
 
-    /** No earlier group has a session of this home. Returns {@link Result.StillEnding} until all tokens are deleted. */
+    /** No earlier partition has a session of this home. Returns {@link Result.StillEnding} until all tokens are deleted. */
     record ForgetAwaited() implements Command {}
 
-    /** How a node with further groups joins each. Refused if the group has other {@link GroupMarks} by now. */
+    /** How a node with further partitions joins each. Refused if the partition has other {@link PartitionBookmarks} by now. */
     record JoinGroup(JoinNode join, long id, long restoredAt) implements Command {}
 
     /**
-     * Tells the home of a client that no earlier group has its session any longer.
+     * Tells the home of a client that no earlier partition has its session any longer.
      *
-     * @param epoch the highest of these groups
+     * @param epoch the highest of these partitions
      */
     record SettleSession(ClientId client, long token, long epoch) implements Command {}
 
     /**
-     * Moves messages out of shared groups for a claim of another Raft group, and keeps them until {@link ForgetTaken}.
+     * Moves messages out of shared groups for a claim of another partition, and keeps them until {@link ForgetTaken}.
      * Returns {@link Result.Held}. Refused after a later claim of the client has sent a command.
      *
      * @param taken of the type {@link SessionChange.Taken}; none only fences earlier claims

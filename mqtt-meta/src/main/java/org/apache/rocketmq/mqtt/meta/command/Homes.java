@@ -10,49 +10,49 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 
 /**
- * Divides clients and topics among the Raft groups of the metadata. Their <em>home</em> is the group that is to store the
+ * Divides clients and topics among the partitions of the metadata. Their <em>home</em> is the partition that is to store the
  * session or the retained message. These functions are part of the stored format. See ADR 046.
  */
 public final class Homes {
 
-    /** The number of the group that each cluster has. */
+    /** The number of the partition that each cluster has. */
     public static final int ROOT = 0;
 
-    /** A prime, so that the epochs of one group still spread its wills over all nodes. */
-    public static final int MOST_GROUPS = 127;
+    /** A prime, so that the epochs of one partition still spread its wills over all nodes. */
+    public static final int MOST_PARTITIONS = 127;
 
-    /** The root uses the epochs below this one. Those of the other groups still fit into a number of JSON. */
-    private static final long FIRST_EPOCH_OF_GROUPS = 1L << 52;
+    /** The root uses the epochs below this one. Those of the other partitions still fit into a number of JSON. */
+    private static final long FIRST_EPOCH_OF_PARTITIONS = 1L << 52;
 
     private static final String FEATURE = "GROUP_";
 
     private Homes() {}
 
-    /** @param groups the number of groups, with the root */
-    public static int of(ClientId client, int groups) {
-        return last(upTo(client, groups));
+    /** @param partitions the number of partitions, with the root */
+    public static int of(ClientId client, int partitions) {
+        return last(upTo(client, partitions));
     }
 
-    public static int of(TopicName topic, int groups) {
-        return last(upTo(topic.value(), groups));
+    public static int of(TopicName topic, int partitions) {
+        return last(upTo(topic.value(), partitions));
     }
 
     private static int last(List<Integer> homes) {
         return homes.get(homes.size() - 1);
     }
 
-    /** The homes of a client in a cluster that grows to so many groups, ascending. */
-    public static List<Integer> upTo(ClientId client, int groups) {
-        return ofKey(client.value(), groups);
+    /** The homes of a client in a cluster that grows to so many partitions, ascending. */
+    public static List<Integer> upTo(ClientId client, int partitions) {
+        return ofKey(client.value(), partitions);
     }
 
     /**
      * The same for a topic, or for all topics of a filter; empty if these differ. The first level with a digit, after the
-     * first of all, is likely to name a device. Later levels do not count, so that its wildcards need only one group.
+     * first of all, is likely to name a device. Later levels do not count, so that its wildcards need only one partition.
      */
-    public static List<Integer> upTo(String filter, int groups) {
+    public static List<Integer> upTo(String filter, int partitions) {
         if (staysInRoot(filter)) {
-            return ofKey(filter, groups);
+            return ofKey(filter, partitions);
         }
         boolean hasDigit = false;
         int first = startOfLocal(filter);
@@ -62,18 +62,18 @@ public final class Homes {
             if (c == '+' || c == '#') {
                 return List.of();
             } else if (c == '/' && hasDigit) {
-                return ofKey(filter.substring(0, at), groups);
+                return ofKey(filter.substring(0, at), partitions);
             }
             hasDigit |= at > firstSlash && c >= '0' && c <= '9';
         }
-        return ofKey(filter, groups);
+        return ofKey(filter, partitions);
     }
 
-    /** The jump consistent hash of Lamping and Veach, with which a further group takes an equal share from the others. */
-    private static List<Integer> ofKey(String key, int groups) {
+    /** The jump consistent hash of Lamping and Veach, with which a further partition takes an equal share from the others. */
+    private static List<Integer> ofKey(String key, int partitions) {
         List<Integer> homes = new ArrayList<>(List.of(ROOT));
         long random = hash(key);
-        for (long next = 1; next < groups && !staysInRoot(key); ) {
+        for (long next = 1; next < partitions && !staysInRoot(key); ) {
             homes.add((int) next);
             random = random * 2862933555777941757L + 1;
             next = 1 + (next << 31) / ((random >>> 33) + 1);
@@ -108,32 +108,32 @@ public final class Homes {
         return hash ^ (hash >>> 33);
     }
 
-    /** The group that has given an epoch, and so has its claim. */
+    /** The partition that has given an epoch, and so has its claim. */
     public static int ofEpoch(long epoch) {
-        return epoch < FIRST_EPOCH_OF_GROUPS ? ROOT : (int) (epoch % MOST_GROUPS);
+        return epoch < FIRST_EPOCH_OF_PARTITIONS ? ROOT : (int) (epoch % MOST_PARTITIONS);
     }
 
-    /** All epochs of a group are above this one. */
-    public static long firstEpoch(int group) {
-        return group == ROOT ? 0 : FIRST_EPOCH_OF_GROUPS;
+    /** All epochs of a partition are above this one. */
+    public static long firstEpoch(int partition) {
+        return partition == ROOT ? 0 : FIRST_EPOCH_OF_PARTITIONS;
     }
 
     /** @param last at least {@link #firstEpoch} */
-    public static long nextEpoch(long last, int group) {
-        return last + 1 + (group == ROOT ? 0 : Math.floorMod(group - last - 1, MOST_GROUPS));
+    public static long nextEpoch(long last, int partition) {
+        return last + 1 + (partition == ROOT ? 0 : Math.floorMod(partition - last - 1, MOST_PARTITIONS));
     }
 
-    /** A node tells the root with this feature that it has joined a group. */
-    public static String feature(int group) {
-        return FEATURE + group;
+    /** A node tells the root with this feature that it has joined a partition. */
+    public static String feature(int partition) {
+        return FEATURE + partition;
     }
 
-    /** The number of groups that features name, with the root. */
-    public static int groupsIn(Set<String> features) {
-        int groups = 1;
-        while (features.contains(feature(groups))) {
-            groups++;
+    /** The number of partitions that features name, with the root. */
+    public static int partitionsIn(Set<String> features) {
+        int partitions = 1;
+        while (features.contains(feature(partitions))) {
+            partitions++;
         }
-        return groups;
+        return partitions;
     }
 }

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.meta.command;
 import org.apache.rocketmq.mqtt.common.model.Message;
 
 /**
- * A retained message with its revision, on its way to another group. With an empty payload, it is a recent removal.
+ * A retained message with its revision, on its way to another partition. With an empty payload, it is a recent removal.
  *
  * @param atMillis when it was created, according to its sender
  * @param epoch of the claim that published it; 0 if there was none

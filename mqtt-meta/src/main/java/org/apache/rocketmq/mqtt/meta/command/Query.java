@@ -161,13 +161,13 @@ public sealed interface Query {
     record QuotaRefusals() implements Query {}
 
     /**
-     * Lists the clients whose home is another group. Returns {@link Answer.ClientPage}.
+     * Lists the clients whose home is another partition. Returns {@link Answer.ClientPage}.
      *
      * @param after null for the first page
      */
     record ListLeaving(@Nullable String after) implements Query {}
 
-    /** Lists the retained messages, or the recent removals, whose home is another group. Returns {@link Answer.LeavingPage}. */
+    /** Lists the retained messages, or the recent removals, whose home is another partition. Returns {@link Answer.LeavingPage}. */
     record ListLeavingRetained(boolean ofRemovals, @Nullable String after) implements Query {}
 
     /** Returns an {@link Answer.LeavingPage} with the retained message or removal of a topic, if there is one. */

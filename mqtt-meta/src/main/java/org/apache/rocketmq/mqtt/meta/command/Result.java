@@ -89,7 +89,7 @@ public sealed interface Result {
     /** Rows of dead nodes, deleted sessions or a summary are left for later entries. A node with such rows has not joined. */
     record StillEnding() implements Result {}
 
-    /** Nothing changed, because the session is parked, was unparked a moment ago, or awaits its will to change its group. */
+    /** Nothing changed, because the session is parked, was unparked a moment ago, or awaits its will to change its partition. */
     record Moving() implements Result {
         /** An unparked session has this time for the packets that came with its ticket, such as a DISCONNECT. */
         public static final long ARRIVAL_MILLIS = 150;
@@ -115,24 +115,24 @@ public sealed interface Result {
         public static final Remaining ALL = new Remaining(0, Payload.EMPTY);
     }
 
-    /** What a group knows after {@link Command.Divide}, and its latest epoch. */
+    /** What a partition knows after {@link Command.Divide}, and its latest epoch. */
     record Divided(int groups, boolean isSettled, long epoch) implements Result {}
 
     /**
-     * Nothing changed, because another group is the home of the client or topic.
+     * Nothing changed, because another partition is the home of the client or topic.
      *
-     * @param epoch the latest of this group
-     * @param session null if this group has none
+     * @param epoch the latest of this partition
+     * @param session null if this partition has none
      */
     record Elsewhere(int groups, long epoch, @Nullable AbsentSession session) implements Result {}
 
-    /** The home of a client makes no claim until {@link Command.SettleSession}: an earlier group may have the session. */
+    /** The home of a client makes no claim until {@link Command.SettleSession}: an earlier partition may have the session. */
     record Awaited(long token) implements Result {}
 
     /**
      * The home has a session or retained message, or a later state of it.
      *
-     * @param number see {@link GroupMarks#COPIES}
+     * @param number see {@link PartitionBookmarks#COPIES}
      */
     record Copied(int home, long number) implements Result {}
 

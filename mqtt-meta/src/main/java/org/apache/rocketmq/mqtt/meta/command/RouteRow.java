@@ -5,7 +5,7 @@ package org.apache.rocketmq.mqtt.meta.command;
  * A route: an owner needs the messages of a filter or client. As a change, it is added or removed. Applying a row twice
  * has the same effect as once, so readers may receive a change repeatedly.
  *
- * @param key a topic filter or a client id; for the other kinds, a shape or a group
+ * @param key a topic filter or a client id; for the other kinds, a shape or a branch
  * @param owner node with the connected subscriber or client, or {@link #STORED}
  * @param isPresent whether the route exists or was added; false if it was removed
  */
@@ -27,9 +27,9 @@ public record RouteRow(Kind kind, String key, String owner, boolean isPresent) {
         FILTER(1),
         /** Direct messages to a client. */
         PEER(2),
-        /** Some filters of a group with a summary have this {@linkplain RouteShapes shape}. The owner is {@link #STORED}. */
+        /** Some filters of a branch with a summary have this {@linkplain RouteShapes shape}. The owner is {@link #STORED}. */
         SHAPE(3),
-        /** The shapes of this group are complete, and snapshots leave its routes out. The owner is {@link #STORED}. */
+        /** The shapes of this branch are complete, and snapshots leave its routes out. The owner is {@link #STORED}. */
         SUMMARY(4);
 
         private final int tag;

@@ -5,7 +5,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides routes into groups, and filters into shapes. A <em>group</em> has the filters below one local first level of a tenant, or all
+ * Divides routes into branches, and filters into shapes. A <em>branch</em> has the filters below one local first level of a tenant, or all
  * clients. A <em>shape</em> is a filter in which each later level is reduced to one character, so that {@code dev/17/cmd}
  * and {@code dev/18/cmd} have the same one. If a filter matches a topic, its shape matches the shape of the topic.
  *
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RouteShapes {
 
-    /** The group of all clients. No first level of a group has this name. */
+    /** The branch of all clients. No first level of a branch has this name. */
     public static final String CLIENTS = "#";
 
     /** Stands for each level with a digit, which is likely to name a device. */
@@ -27,7 +27,7 @@ public final class RouteShapes {
     private RouteShapes() {}
 
     /** Null if each gateway needs the route itself. Parts of the gateway look for certain filters that begin with $. */
-    public static @Nullable String groupOf(RouteRow.Kind kind, String key) {
+    public static @Nullable String branchOf(RouteRow.Kind kind, String key) {
         if (kind == RouteRow.Kind.PEER) {
             return CLIENTS;
         }
@@ -38,8 +38,8 @@ public final class RouteShapes {
                 : key.substring(0, slash);
     }
 
-    /** The group of the filters that begin like a topic. */
-    public static String groupOf(TopicName topic) {
+    /** The branch of the filters that begin like a topic. */
+    public static String branchOf(TopicName topic) {
         return topic.value().substring(0, levelEnd(topic.value(), Homes.startOfLocal(topic.value())));
     }
 

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections of a {@link GroupAdminClient}. A node that starts asks the members again and again, and a TLS handshake
+ * The connections of a {@link PartitionAdminClient}. A node that starts asks the members again and again, and a TLS handshake
  * costs both sides much more than the answer. So one that has just worked is kept for a moment. One that has failed is
  * closed, because it would reconnect late. Safe for any thread.
  */

@@ -28,7 +28,7 @@ final class Comparisons {
     private final Map<String, Compared> byMember = new ConcurrentSkipListMap<>();
     private volatile int members = 1;
 
-    /** Forgets members that have left the group. */
+    /** Forgets members that have left the partition. */
     void keepOnly(List<String> others) {
         members = others.size() + 1;
         byMember.keySet().retainAll(others);

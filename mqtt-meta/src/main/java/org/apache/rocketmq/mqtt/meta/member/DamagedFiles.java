@@ -23,7 +23,7 @@ record DamagedFiles(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedFiles.class);
 
     private static final String REASON = "reason";
-    private static final List<String> DATA = List.of("raft", "state", GroupFile.FILE);
+    private static final List<String> DATA = List.of("raft", "state", PartitionFile.FILE);
 
     private Path folder() {
         return directory.resolve(FOLDER);

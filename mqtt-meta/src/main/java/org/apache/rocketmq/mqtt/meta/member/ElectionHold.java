@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a joining member from starting elections. The Raft library does so itself, until a late request that the leader
  * sent before the removal tells it that the member has caught up. A part of the log can then name it as the only
- * member. Runs on the scheduler of the member, until the group has added it.
+ * member. Runs on the scheduler of the member, until the partition has added it.
  */
 final class ElectionHold implements Runnable {
 
@@ -48,10 +48,10 @@ final class ElectionHold implements Runnable {
     }
 
     private void hold(boolean wanted) {
-        RaftGroupId group = division.getGroup().getGroupId();
+        RaftGroupId partition = division.getGroup().getGroupId();
         LeaderElectionManagementRequest request = wanted
-                ? LeaderElectionManagementRequest.newPause(ClientId.randomId(), division.getId(), group, 0)
-                : LeaderElectionManagementRequest.newResume(ClientId.randomId(), division.getId(), group, 0);
+                ? LeaderElectionManagementRequest.newPause(ClientId.randomId(), division.getId(), partition, 0)
+                : LeaderElectionManagementRequest.newResume(ClientId.randomId(), division.getId(), partition, 0);
         try {
             if (division.getRaftServer().leaderElectionManagement(request).isSuccess()) {
                 isHeld = wanted;

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks a member's log before the Raft library starts. The log must be intact, and have each entry that the tables
- * contain or that the member has confirmed to the others. If it does not, a member of a group must not vote: it sets its
+ * contain or that the member has confirmed to the others. If it does not, a member of a partition must not vote: it sets its
  * files aside and joins again. A single member replaces the log by a snapshot of its tables, if that loses no entry.
  */
 final class FolderCheck {
@@ -26,7 +26,7 @@ final class FolderCheck {
 
     private final Path directory;
     private final String self;
-    private final GroupFile group;
+    private final PartitionFile partition;
     private final long committed;
     private final RaftLogFolder log;
     private final SnapshotStorage snapshots;
@@ -34,25 +34,25 @@ final class FolderCheck {
     private long lastInLog = -1;
 
     /** @param committed last entry that this member has reported as committed to the others; -1 if none is known */
-    FolderCheck(Path directory, String self, GroupFile group, long committed, Host host) {
+    FolderCheck(Path directory, String self, PartitionFile partition, long committed, Host host) {
 
         this.directory = directory;
         this.self = self;
         this.snapshots = new SnapshotStorage(1, host);
-        this.group = group;
+        this.partition = partition;
         this.committed = committed;
-        this.log = RaftLogFolder.of(directory, group.id());
+        this.log = RaftLogFolder.of(directory, partition.id());
     }
 
     /**
-     * @return false if the folder has no metadata any more, and the member must ask the others for their group
+     * @return false if the folder has no metadata any more, and the member must ask the others for their partition
      * @throws IOException also if a single member has lost an entry
      */
     boolean passes() throws IOException {
         if (committed < 0
                 && !Files.exists(directory.resolve("state"))
                 && log.segments().isEmpty()
-                && !group.first().isEmpty()) {
+                && !partition.first().isEmpty()) {
             return true;
         }
         snapshots.open(log.snapshotFolder());
@@ -67,7 +67,7 @@ final class FolderCheck {
                 return true;
             }
             fault = found.get();
-            members = log.latestConfiguration().map(RaftMembers::everyName).orElse(group.first());
+            members = log.latestConfiguration().map(RaftMembers::everyName).orElse(partition.first());
             if (committed < 0 && members.equals(List.of(self))) {
                 repair(live.state(), fault);
                 return true;
@@ -106,7 +106,7 @@ final class FolderCheck {
         } else if (committed > last) {
             return Optional.of(directory + " is an old copy: its log ends at entry " + last
                     + ", but this member has confirmed entry " + committed + " to the others");
-        } else if (last < 0 && group.first().isEmpty()) {
+        } else if (last < 0 && partition.first().isEmpty()) {
             return Optional.of("the log in " + directory + " is empty");
         }
         return Optional.empty();

@@ -16,9 +16,9 @@ import org.apache.rocketmq.mqtt.common.file.AtomicFile;
  * The file {@code joining} of a member that has no complete copy of the metadata yet. With it, a restart continues to
  * join, and never votes with a part of the log.
  *
- * @param members addresses at which the group was last known
+ * @param members addresses at which the partition was last known
  * @param addsItself whether this member needs no operator to be added; stored as {@code wasMember}
- * @param afterIndex a log index at which the group did not list this member; {@link #NEVER} if none is known
+ * @param afterIndex a log index at which the partition did not list this member; {@link #NEVER} if none is known
  */
 record JoinFile(List<String> members, boolean addsItself, long afterIndex) {
 
@@ -37,7 +37,7 @@ record JoinFile(List<String> members, boolean addsItself, long afterIndex) {
         try (BufferedReader reader = Files.newBufferedReader(directory.resolve(FILE))) {
             values.load(reader);
             return Optional.of(new JoinFile(
-                    GroupFile.list(values.getProperty("members", "")),
+                    PartitionFile.list(values.getProperty("members", "")),
                     Boolean.parseBoolean(values.getProperty("wasMember")),
                     Long.parseLong(values.getProperty("afterIndex", ""))));
         } catch (IllegalArgumentException e) {

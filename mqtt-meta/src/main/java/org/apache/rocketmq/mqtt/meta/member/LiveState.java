@@ -60,7 +60,7 @@ final class LiveState {
 
     private void recordFormat(int format) {
         try {
-            if (GroupFile.raiseFormat(memberFolder, format)) {
+            if (PartitionFile.raiseFormat(memberFolder, format)) {
                 LOG.info("{} has format {}: earlier releases refuse this folder", memberFolder, format);
             }
         } catch (IOException e) {

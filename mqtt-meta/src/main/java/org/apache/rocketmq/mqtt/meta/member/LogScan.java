@@ -78,8 +78,8 @@ final class LogScan {
         return number(segment, isGrowing(segment) ? 1 : 2);
     }
 
-    private static long number(Path segment, int group) {
-        return Long.parseLong(name(segment).replaceFirst("$" + group));
+    private static long number(Path segment, int partition) {
+        return Long.parseLong(name(segment).replaceFirst("$" + partition));
     }
 
     /** Reads a file to which a member may append. A read that the writer overtakes has a hole, and is repeated. */

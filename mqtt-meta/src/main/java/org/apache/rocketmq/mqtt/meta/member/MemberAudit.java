@@ -48,7 +48,7 @@ final class MemberAudit implements AutoCloseable {
     private final String self;
     private final StateChecksums checksums;
     private final DiskRoom disk;
-    private final GroupAdminClient groupAdmin;
+    private final PartitionAdminClient partitionAdmin;
 
     /** Whether a comparison waits for the thread, which a member that does not answer can block. */
     private final AtomicBoolean isQueued = new AtomicBoolean();
@@ -61,14 +61,18 @@ final class MemberAudit implements AutoCloseable {
     private volatile int voters = 1;
 
     MemberAudit(
-            MetaSettings settings, StateChecksums checksums, DiskRoom disk, GroupAdminClient groupAdmin, Host host) {
+            MetaSettings settings,
+            StateChecksums checksums,
+            DiskRoom disk,
+            PartitionAdminClient partitionAdmin,
+            Host host) {
         this.disk = disk;
         this.diskThread = host.newScheduler("mqtt-meta-disk");
         this.thread = host.newScheduler("mqtt-meta-audit");
         this.directory = settings.directory();
         this.self = RaftMembers.self(settings);
         this.checksums = checksums;
-        this.groupAdmin = groupAdmin;
+        this.partitionAdmin = partitionAdmin;
     }
 
     void begin(RaftServer.Division division) {
@@ -103,8 +107,8 @@ final class MemberAudit implements AutoCloseable {
                 if (!connections.isSilent(member)) {
                     found.put(
                             member,
-                            DiskRoom.levelIn(
-                                    groupAdmin.query(member, division.getGroup().getGroupId(), DiskRoom.QUERY)));
+                            DiskRoom.levelIn(partitionAdmin.query(
+                                    member, division.getGroup().getGroupId(), DiskRoom.QUERY)));
                 }
             } catch (IOException e) {
                 LOG.debug("the disk of member={} is not known", member, e);
@@ -142,7 +146,7 @@ final class MemberAudit implements AutoCloseable {
                     comparisons.compare(
                             member,
                             own,
-                            groupAdmin.checksums(member, division.getGroup().getGroupId()));
+                            partitionAdmin.checksums(member, division.getGroup().getGroupId()));
                 }
             } catch (IOException e) {
                 LOG.debug("no checksums of member={}", member, e);
@@ -155,9 +159,9 @@ final class MemberAudit implements AutoCloseable {
     }
 
     /** Otherwise a damaged entry would only show when a restart or another member needs it. */
-    void readLog(RaftGroupId group) {
+    void readLog(RaftGroupId partition) {
         try {
-            for (Path segment : RaftLogFolder.of(directory, group).segments()) {
+            for (Path segment : RaftLogFolder.of(directory, partition).segments()) {
                 Optional<LogScan.Damage> damage = LogScan.damageOf(segment, LogScan.readWhileRunning(segment));
                 if (damage.isPresent() && Files.exists(segment)) {
                     logDamage = damage.get().text();

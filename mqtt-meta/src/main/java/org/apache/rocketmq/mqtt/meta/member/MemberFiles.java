@@ -79,9 +79,9 @@ public final class MemberFiles implements AutoCloseable {
 
     /** Members of earlier releases do not know the command for a restore, and cannot open this format. */
     private void addTerm(Path directory) throws IOException {
-        if (GroupFile.formatIn(directory) >= DataFormat.WITH_FLEETS) {
+        if (PartitionFile.formatIn(directory) >= DataFormat.WITH_FLEETS) {
             RaftLogFolder log = RaftLogFolder.of(
-                    directory, GroupFile.load(directory).orElseThrow().id());
+                    directory, PartitionFile.load(directory).orElseThrow().id());
             byte[] term = Long.toString(log.term()).getBytes(StandardCharsets.UTF_8);
             files.put(directory.relativize(log.backupTermFile()), new ByteArrayInputStream(term));
         }
@@ -94,7 +94,7 @@ public final class MemberFiles implements AutoCloseable {
         if (!Files.isDirectory(raft)) {
             return found;
         }
-        Stream<Path> own = Stream.of(GroupFile.FILE, SystemTimes.FILE).map(directory::resolve);
+        Stream<Path> own = Stream.of(PartitionFile.FILE, SystemTimes.FILE).map(directory::resolve);
         try (Stream<Path> below = Files.walk(raft)) {
             for (Path file : Stream.concat(own, below)
                     .filter(each -> isNeeded(directory, each))
@@ -117,12 +117,12 @@ public final class MemberFiles implements AutoCloseable {
 
     /** Fails if a later release has written the file {@code group} in a folder. */
     public static void checkFormat(Path directory) throws IOException {
-        Optional<GroupFile> unused = GroupFile.load(directory);
+        Optional<PartitionFile> unused = PartitionFile.load(directory);
     }
 
     /** Whether a folder has metadata, or belongs to a member that receives it. */
     public static boolean hasMetadata(Path directory) {
-        return Stream.of(GroupFile.FILE, JoinFile.FILE, "state")
+        return Stream.of(PartitionFile.FILE, JoinFile.FILE, "state")
                 .map(directory::resolve)
                 .anyMatch(Files::exists);
     }
@@ -130,7 +130,7 @@ public final class MemberFiles implements AutoCloseable {
     /** Whether a member has written this entry of its folder. The folder may also contain files of others. */
     public static boolean isOwn(Path entry) {
         String name = String.valueOf(entry.getFileName());
-        return List.of("raft", RESTORED, GroupFile.FILE, SystemTimes.FILE, JoinFile.FILE, DamagedFiles.FOLDER)
+        return List.of("raft", RESTORED, PartitionFile.FILE, SystemTimes.FILE, JoinFile.FILE, DamagedFiles.FOLDER)
                         .contains(name)
                 || name.matches("state(\\..*)?");
     }

@@ -10,7 +10,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 
-/** Tells whether a member that runs in a group is ready. Remembers whether it has caught up. Safe for any thread. */
+/** Tells whether a member that runs in a partition is ready. Remembers whether it has caught up. Safe for any thread. */
 final class MemberHealth {
 
     private final MetaSettings settings;

@@ -24,13 +24,13 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
-import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient.GroupInfo;
+import org.apache.rocketmq.mqtt.meta.member.PartitionAdminClient.PartitionInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows and changes the members of a running group, for the {@code meta.sh members} command. Changes one member at a
+ * Shows and changes the members of a running partition, for the {@code meta.sh members} command. Changes one member at a
  * time, and a new member receives all data before it votes. Blocks; for one thread. A change that is refused or fails
  * throws a {@link GatewayException} with the reason.
  */
@@ -51,11 +51,11 @@ public final class MembershipAdmin {
 
     private final Host host;
     private final Collection<String> known;
-    private final GroupAdminClient groupAdmin;
+    private final PartitionAdminClient partitionAdmin;
     private final Duration patience;
     private final Duration catchUp;
 
-    /** The addresses of the leader of a group, of all its members, and of the members that answer. */
+    /** The addresses of the leader of a partition, of all its members, and of the members that answer. */
     public record View(String leader, List<String> members, List<String> answering) {}
 
     /** The checksums of the members at one log index. A member that gave none is missing in {@code byMember}. */
@@ -65,7 +65,7 @@ public final class MembershipAdmin {
         }
     }
 
-    /** A group with a leader. */
+    /** A partition with a leader. */
     private record Found(RaftGroupId id, View view) {}
 
     /**
@@ -73,20 +73,20 @@ public final class MembershipAdmin {
      *
      * @param known addresses of some members
      * @param tls null for connections without TLS
-     * @param patience maximum time to find a leader, and for a new member to find the group
+     * @param patience maximum time to find a leader, and for a new member to find the partition
      * @param catchUp maximum time for a new member to receive all data
      */
     public MembershipAdmin(
             Collection<String> known, @Nullable TlsFiles tls, Duration patience, Duration catchUp, Host host) {
         this.host = host;
         this.known = List.copyOf(known);
-        this.groupAdmin =
-                new GroupAdminClient(RaftSetup.tls(tls == null ? null : TlsIdentity.of(tls)), ANSWER_PATIENCE, host);
+        this.partitionAdmin = new PartitionAdminClient(
+                RaftSetup.tls(tls == null ? null : TlsIdentity.of(tls)), ANSWER_PATIENCE, host);
         this.patience = patience;
         this.catchUp = catchUp;
     }
 
-    /** Makes a stopped member the only one of a new group, after most members of its group were lost for good. */
+    /** Makes a stopped member the only one of a new partition, after most members of its partition were lost for good. */
     public static void reset(MetaSettings member) throws IOException {
         if (JoinFile.isIn(member.directory())) {
             if (!new DamagedFiles(member.directory()).takeBack()) {
@@ -95,13 +95,13 @@ public final class MembershipAdmin {
             }
             JoinFile.delete(member.directory());
         }
-        RaftLogFolder log = RaftLogFolder.find(member.directory(), GroupFile.load(member.directory()))
+        RaftLogFolder log = RaftLogFolder.find(member.directory(), PartitionFile.load(member.directory()))
                 .orElseThrow(() -> new IOException(member.directory() + ": has no metadata"));
         List<String> only = List.of(member.self());
-        new GroupFile(log.moveToNewGroup(member.self()).id(), only, only).save(member.directory());
+        new PartitionFile(log.moveToNewPartition(member.self()).id(), only, only).save(member.directory());
     }
 
-    /** @throws GatewayException RETRY if there is no leader, FATAL if the known members belong to different groups */
+    /** @throws GatewayException RETRY if there is no leader, FATAL if the known members belong to different partitions */
     public View view() throws InterruptedException {
         return find().view();
     }
@@ -125,7 +125,7 @@ public final class MembershipAdmin {
     /** Makes all members take a checksum of their state, and waits for the results. */
     public Checksums verify() throws IOException, InterruptedException {
         Found found = find();
-        long index = groupAdmin.requestChecksums(found.view().leader(), found.id());
+        long index = partitionAdmin.requestChecksums(found.view().leader(), found.id());
         long deadline = deadline();
         Map<Long, Map<String, String>> byIndex = new TreeMap<>(Map.of(index, new TreeMap<>()));
         while (true) {
@@ -145,9 +145,9 @@ public final class MembershipAdmin {
         }
     }
 
-    private NavigableMap<Long, Long> checksumsOf(String member, RaftGroupId group) {
+    private NavigableMap<Long, Long> checksumsOf(String member, RaftGroupId partition) {
         try {
-            return groupAdmin.checksums(member, group);
+            return partitionAdmin.checksums(member, partition);
         } catch (IOException e) {
             LOG.debug("no checksums of member={}", member, e);
             return new TreeMap<>();
@@ -197,11 +197,11 @@ public final class MembershipAdmin {
         long started = host.nanos() + Math.min(ANSWER_PATIENCE.toNanos(), patience.toNanos());
         while (true) {
             try {
-                Optional<GroupInfo> group = groupAdmin.ask(address);
-                if (group.isPresent() && group.get().id().equals(found.id())) {
+                Optional<PartitionInfo> partition = partitionAdmin.ask(address);
+                if (partition.isPresent() && partition.get().id().equals(found.id())) {
                     return;
                 }
-                if (group.isPresent()) {
+                if (partition.isPresent()) {
                     throw refusal(address + ": has metadata of another group (expected: an empty folder)");
                 }
                 if (host.nanos() - deadline > 0) {
@@ -233,7 +233,7 @@ public final class MembershipAdmin {
         while (true) {
             @Nullable Throwable fault;
             try {
-                RaftClientReply reply = groupAdmin.change(
+                RaftClientReply reply = partitionAdmin.change(
                         now.view().leader(), now.id(), now.view().members(), members, catchUp);
                 if (reply.isSuccess()) {
                     return new View(now.view().leader(), members, now.view().answering());
@@ -266,7 +266,7 @@ public final class MembershipAdmin {
 
     private boolean answers(String address) {
         try {
-            return groupAdmin.ask(address).isPresent();
+            return partitionAdmin.ask(address).isPresent();
         } catch (IOException e) {
             return false;
         }
@@ -275,17 +275,18 @@ public final class MembershipAdmin {
     private Found find() throws InterruptedException {
         long deadline = deadline();
         while (true) {
-            Map<String, GroupInfo> answers = groupAdmin.askGroup(known);
-            if (answers.values().stream().map(GroupInfo::id).distinct().count() > 1) {
+            Map<String, PartitionInfo> answers = partitionAdmin.askPartition(known);
+            if (answers.values().stream().map(PartitionInfo::id).distinct().count() > 1) {
                 throw refusal(answers.keySet() + ": are members of different groups (expected: of one)");
             }
-            Optional<GroupInfo> leader = GroupAdminClient.ofLeader(answers);
+            Optional<PartitionInfo> leader = PartitionAdminClient.ofLeader(answers);
             if (leader.isPresent()) {
-                GroupInfo groupInfo = leader.get();
-                List<String> answering = groupInfo.members().stream()
+                PartitionInfo partitionInfo = leader.get();
+                List<String> answering = partitionInfo.members().stream()
                         .filter(answers::containsKey)
                         .toList();
-                return new Found(groupInfo.id(), new View(groupInfo.leader(), groupInfo.members(), answering));
+                return new Found(
+                        partitionInfo.id(), new View(partitionInfo.leader(), partitionInfo.members(), answering));
             }
             if (host.nanos() - deadline > 0) {
                 throw new GatewayException(

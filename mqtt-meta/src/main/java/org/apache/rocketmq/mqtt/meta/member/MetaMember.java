@@ -56,7 +56,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member of the metadata group: a Raft server with its state on disk. Owns its directory, the threads of the Raft
+ * A member of a partition of the metadata: a Raft server with its state on disk. Owns its directory, the threads of the Raft
  * library and the threads {@code mqtt-meta-member} and {@code mqtt-meta-names}. An acknowledged entry is on the disks of a majority of the members.
  */
 public final class MetaMember implements AutoCloseable {
@@ -68,7 +68,7 @@ public final class MetaMember implements AutoCloseable {
 
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(15);
 
-    /** The time for another member to answer about its group. */
+    /** The time for another member to answer about its partition. */
     private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(10);
 
     private final Host host;
@@ -88,10 +88,10 @@ public final class MetaMember implements AutoCloseable {
     private final LeaderExpiry expiry;
 
     /** Null if the folder had the metadata at the start. */
-    private final @Nullable GroupJoin join;
+    private final @Nullable PartitionJoin join;
 
-    /** Null until the group is found. */
-    private volatile @Nullable RaftGroupId group;
+    /** Null until the partition is found. */
+    private volatile @Nullable RaftGroupId partition;
 
     private volatile Consumer<Throwable> failureListener = fault -> LOG.debug("no listener for the failure", fault);
 
@@ -129,17 +129,18 @@ public final class MetaMember implements AutoCloseable {
         this.replica = machine.replica;
         this.id = RaftMembers.peerId(RaftMembers.self(settings));
         this.identity = settings.tls() == null ? null : TlsIdentity.of(settings.tls());
-        GroupAdminClient groupAdmin = new GroupAdminClient(RaftSetup.tls(identity), ANSWER_PATIENCE, host);
-        this.audit = new MemberAudit(settings, machine.checksums, disk, groupAdmin, host);
+        PartitionAdminClient partitionAdmin = new PartitionAdminClient(RaftSetup.tls(identity), ANSWER_PATIENCE, host);
+        this.audit = new MemberAudit(settings, machine.checksums, disk, partitionAdmin, host);
         machine.heed(disk, audit::lacksRoom);
         this.health = new MemberHealth(settings, machine, replica.leadership, audit);
         this.expiry = new LeaderExpiry(replica, this::submit, settings.timing(), scheduler, host);
-        GroupFinder finder = new GroupFinder(settings, groupAdmin, host);
-        Optional<GroupFile> record = finder.findInFolder();
+        PartitionFinder finder = new PartitionFinder(settings, partitionAdmin, host);
+        Optional<PartitionFile> record = finder.findInFolder();
         Files.createDirectories(settings.directory().resolve("raft"));
         this.join = record.isPresent()
                 ? null
-                : new GroupJoin(settings, finder, groupAdmin, this::open, fault -> failureListener.accept(fault), host);
+                : new PartitionJoin(
+                        settings, finder, partitionAdmin, this::open, fault -> failureListener.accept(fault), host);
         RaftProperties properties = RaftSetup.of(settings);
         if (!settings.listenHost().isEmpty()) {
             GrpcConfigKeys.Server.setHost(properties, settings.listenHost());
@@ -154,7 +155,7 @@ public final class MetaMember implements AutoCloseable {
                 .setParameters(parameters)
                 .setStateMachine(machine);
         if (record.isPresent()) {
-            this.group = record.get().id();
+            this.partition = record.get().id();
             builder.setGroup(RaftMembers.of(record.get()));
         }
         this.server = builder.build();
@@ -233,14 +234,14 @@ public final class MetaMember implements AutoCloseable {
         }
     }
 
-    private RaftServer.Division open(GroupFile record) throws IOException {
+    private RaftServer.Division open(PartitionFile record) throws IOException {
         record.save(settings.directory());
         RaftClientReply reply = server.groupManagement(
                 GroupManagementRequest.newAdd(callerId, id, calls.incrementAndGet(), RaftMembers.of(record)));
         if (!reply.isSuccess()) {
             throw new IOException("the group " + record.id() + " cannot be joined", reply.getException());
         }
-        group = record.id();
+        partition = record.id();
         RaftServer.Division division = division();
         JoinFile.load(settings.directory())
                 .ifPresent(joining -> scheduler.after(
@@ -282,7 +283,7 @@ public final class MetaMember implements AutoCloseable {
         }
     }
 
-    /** Whether this member votes in its group, knows a leader, and has caught up with the same state as the others. */
+    /** Whether this member votes in its partition, knows a leader, and has caught up with the same state as the others. */
     public boolean isReady() {
         return obstacle().isEmpty();
     }
@@ -329,9 +330,9 @@ public final class MetaMember implements AutoCloseable {
                         + "start each with an empty data/meta, or correct the list");
     }
 
-    /** False while a member without data looks for its group. */
+    /** False while a member without data looks for its partition. */
     public boolean hasGroup() {
-        return group != null;
+        return partition != null;
     }
 
     public boolean knowsLeader() {
@@ -372,7 +373,7 @@ public final class MetaMember implements AutoCloseable {
     }
 
     private RaftServer.Division division() throws IOException {
-        RaftGroupId known = group;
+        RaftGroupId known = partition;
         if (known == null) {
             throw new IOException("no group yet");
         }
@@ -387,7 +388,7 @@ public final class MetaMember implements AutoCloseable {
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setClientId(callerId)
                 .setServerId(id)
-                .setGroupId(Objects.requireNonNull(group, "only a member that is alone is used in its process"))
+                .setGroupId(Objects.requireNonNull(partition, "only a member that is alone is used in its process"))
                 .setCallId(calls.incrementAndGet())
                 .setMessage(RaftMembers.message(entry))
                 .setType(RaftClientRequest.writeRequestType())
@@ -465,7 +466,7 @@ public final class MetaMember implements AutoCloseable {
 
     /** Waits for the follower to catch up, and returns whether it is the new leader. */
     private boolean transferLeadership(RaftPeerId next) {
-        RaftGroupId known = Objects.requireNonNull(group, "a leader has a group");
+        RaftGroupId known = Objects.requireNonNull(partition, "a leader has a group");
         TransferLeadershipRequest request =
                 new TransferLeadershipRequest(callerId, id, known, calls.incrementAndGet(), next, TRANSFER_MILLIS);
         try {

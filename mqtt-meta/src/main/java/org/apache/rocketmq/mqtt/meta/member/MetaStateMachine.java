@@ -74,7 +74,7 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
 
     private volatile Supplier<List<Answer.Member>> members = List::of;
 
-    /** The role of this member in the Raft group; null before the start. */
+    /** The role of this member in the partition; null before the start. */
     private volatile @Nullable DivisionInfo info;
 
     /**
@@ -98,9 +98,9 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
     }
 
     /** To be called before the start. */
-    void heed(DiskRoom own, BooleanSupplier groupLacksRoom) {
+    void heed(DiskRoom own, BooleanSupplier partitionLacksRoom) {
         disk = own;
-        lacksRoom = groupLacksRoom;
+        lacksRoom = partitionLacksRoom;
     }
 
     @Override
@@ -114,10 +114,10 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
     }
 
     @Override
-    public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
+    public void initialize(RaftServer server, RaftGroupId partition, RaftStorage storage) throws IOException {
         getLifeCycle().startAndTransition(() -> {
-            super.initialize(server, group, storage);
-            info = server.getDivision(group).getInfo();
+            super.initialize(server, partition, storage);
+            info = server.getDivision(partition).getInfo();
             backupTerm =
                     RaftLogFolder.backupTermIn(storage.getStorageDir().getRoot().toPath());
             snapshots.init(storage);
@@ -246,7 +246,7 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
         failure.accept(cause);
     }
 
-    /** The library has stopped this member, because the group has removed it or the server is closing. */
+    /** The library has stopped this member, because the partition has removed it or the server is closing. */
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean allServer) {
         if (!allServer) {
@@ -255,7 +255,7 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
         }
     }
 
-    /** Whether the group has removed this member. */
+    /** Whether the partition has removed this member. */
     boolean isRemoved() {
         return removed;
     }
@@ -274,7 +274,7 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
         }
     }
 
-    /** A member that has lost its disk leaves the group just before it joins again. */
+    /** A member that has lost its disk leaves the partition just before it joins again. */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         if (isShrinking) {

@@ -25,7 +25,7 @@ import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The folder in which the Raft library stores the log of a group. Changed only while no server runs. */
+/** The folder in which the Raft library stores the log of a partition. Changed only while no server runs. */
 final class RaftLogFolder {
 
     /** A backup adds this file with its term, so that a member knows that it was restored. */
@@ -33,7 +33,7 @@ final class RaftLogFolder {
 
     private static final String CONFIGURATION = "raft-meta.conf";
 
-    /** Release a5cdf23 uses this id for every group, and creates its folder before it fails on newer data. */
+    /** Release a5cdf23 uses this id for every partition, and creates its folder before it fails on newer data. */
     private static final String FIXED_ID = "6d717474-6d65-4a61-8000-000000000001";
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftLogFolder.class);
@@ -46,28 +46,28 @@ final class RaftLogFolder {
 
     /**
      * @param directory folder of the member
-     * @param group its group file
+     * @param partition its partition file
      * @throws IOException if there are several logs
      */
-    static Optional<RaftLogFolder> find(Path directory, Optional<GroupFile> group) throws IOException {
+    static Optional<RaftLogFolder> find(Path directory, Optional<PartitionFile> partition) throws IOException {
         Path raft = directory.resolve("raft");
-        if (group.isPresent()) {
-            moveStrayLog(raft, group.get().id().getUuid().toString());
+        if (partition.isPresent()) {
+            moveStrayLog(raft, partition.get().id().getUuid().toString());
         }
         List<Path> found = files(raft).stream()
                 .filter(entry -> Files.isDirectory(entry) && isId(String.valueOf(entry.getFileName())))
                 .toList();
         if (found.size() > 1) {
             throw new IOException(raft + ": logs of the groups " + found + " (expected: only of the one in the file "
-                    + directory.resolve(GroupFile.FILE) + "; move the others away)");
+                    + directory.resolve(PartitionFile.FILE) + "; move the others away)");
         }
         return found.stream().findFirst().map(RaftLogFolder::new);
     }
 
-    /** The folder of a group, which need not exist. */
-    static RaftLogFolder of(Path directory, RaftGroupId group) {
+    /** The folder of a partition, which need not exist. */
+    static RaftLogFolder of(Path directory, RaftGroupId partition) {
         return new RaftLogFolder(
-                directory.resolve("raft").resolve(group.getUuid().toString()));
+                directory.resolve("raft").resolve(partition.getUuid().toString()));
     }
 
     /** The Raft library would open every log in the folder. */
@@ -135,23 +135,24 @@ final class RaftLogFolder {
                 .orElse(-1);
     }
 
-    /** Moves the log to a new group with one member. The former members do not know its id, so they have no part. */
-    RaftLogFolder moveToNewGroup(String name) throws IOException {
+    /** Moves the log to a new partition with one member. The former members do not know its id, so they have no part. */
+    RaftLogFolder moveToNewPartition(String name) throws IOException {
         return moveTo(RaftGroupId.randomId().getUuid(), List.of(name));
     }
 
-    /** The group of members that each have a copy of this backup. Only equal copies get the same id. */
+    /** The partition of members that each have a copy of this backup. Only equal copies get the same id. */
     RaftGroupId restoredId(List<String> names) throws IOException {
         String copy = root.getFileName() + " " + term() + " " + lastIndex() + " "
                 + names.stream().sorted().toList();
         return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(copy.getBytes(StandardCharsets.UTF_8)));
     }
 
-    RaftLogFolder moveToRestoredGroup(RaftGroupId id, List<String> names) throws IOException {
-        RaftLogFolder newGroup = moveTo(id.getUuid(), names.stream().sorted().toList());
+    RaftLogFolder moveToRestoredPartition(RaftGroupId id, List<String> names) throws IOException {
+        RaftLogFolder newPartition =
+                moveTo(id.getUuid(), names.stream().sorted().toList());
         // If a leader logged it, a later one could replace that entry. The library then returns to the old members.
-        newGroup.append(LogEntryProto.parseFrom(Files.readAllBytes(newGroup.configurationFile())));
-        return newGroup;
+        newPartition.append(LogEntryProto.parseFrom(Files.readAllBytes(newPartition.configurationFile())));
+        return newPartition;
     }
 
     /** Begins a new file with the next entry. A damaged log stays as it is, for the {@link FolderCheck}. */
@@ -177,9 +178,9 @@ final class RaftLogFolder {
     }
 
     private RaftLogFolder moveTo(UUID id, List<String> names) throws IOException {
-        RaftLogFolder newGroup = new RaftLogFolder(Files.move(root, root.resolveSibling(id.toString())));
-        newGroup.writeMembers(names);
-        return newGroup;
+        RaftLogFolder newPartition = new RaftLogFolder(Files.move(root, root.resolveSibling(id.toString())));
+        newPartition.writeMembers(names);
+        return newPartition;
     }
 
     /** The library uses and logs this configuration, because its index is the highest. */
@@ -196,7 +197,7 @@ final class RaftLogFolder {
         return root.resolve(BACKUP_TERM);
     }
 
-    /** 0 unless the folder of a group is from a backup. */
+    /** 0 unless the folder of a partition is from a backup. */
     static long backupTermIn(Path root) throws IOException {
         Path file = root.resolve(BACKUP_TERM);
         try {

@@ -42,10 +42,10 @@ public final class RaftMembers {
     }
 
     /**
-     * The initial group for the library, used until the log contains the members. It has none for a member that is
+     * The initial partition for the library, used until the log contains the members. It has none for a member that is
      * added later. The library then neither votes nor starts elections before the leader finds that it has caught up.
      */
-    static RaftGroup of(GroupFile record) {
+    static RaftGroup of(PartitionFile record) {
         return RaftGroup.valueOf(record.id(), peers(record.first()));
     }
 

@@ -45,7 +45,7 @@ public final class Replica implements AutoCloseable {
             return 0;
         }
 
-        /** Whether the disks of the group are too full for new data. */
+        /** Whether the disks of the partition are too full for new data. */
         default boolean lacksRoom() {
             return false;
         }

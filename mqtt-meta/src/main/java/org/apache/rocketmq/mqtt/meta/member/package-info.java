@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A member of the Raft group: applies log entries to the state, takes snapshots, and expires nodes and sessions. */
+/** A member of the partition: applies log entries to the state, takes snapshots, and expires nodes and sessions. */
 @NullMarked
 package org.apache.rocketmq.mqtt.meta.member;
 

@@ -8,8 +8,8 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
 
-/** What a group knows of the others: see {@link org.apache.rocketmq.mqtt.meta.command.Command.Divide}. */
-record Division(int number, int groups, boolean isSettled) {
+/** What a partition knows of the others: see {@link org.apache.rocketmq.mqtt.meta.command.Command.Divide}. */
+record Division(int number, int partitions, boolean isSettled) {
 
     static final Division NONE = new Division(Homes.ROOT, 1, false);
 
@@ -17,11 +17,11 @@ record Division(int number, int groups, boolean isSettled) {
             Codec.versions("division", List.of(Codec.record(Division.class, Codec.SMALL, Codec.SMALL, Codec.FLAG)));
 
     boolean isHomeOf(ClientId client) {
-        return groups == 1 || Homes.of(client, groups) == number;
+        return partitions == 1 || Homes.of(client, partitions) == number;
     }
 
     boolean isHomeOf(TopicName topic) {
-        return groups == 1 || Homes.of(topic, groups) == number;
+        return partitions == 1 || Homes.of(topic, partitions) == number;
     }
 
     /** Whether copies of retained messages may still come. */
@@ -29,7 +29,7 @@ record Division(int number, int groups, boolean isSettled) {
         return number != Homes.ROOT && !isSettled;
     }
 
-    /** Whether another group has made a claim. */
+    /** Whether another partition has made a claim. */
     boolean isForeign(Claim claim) {
         return Homes.ofEpoch(claim.epoch()) != number;
     }

@@ -10,7 +10,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
-import org.apache.rocketmq.mqtt.meta.command.GroupMarks;
+import org.apache.rocketmq.mqtt.meta.command.PartitionBookmarks;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
@@ -43,7 +43,7 @@ final class EntryApplier {
     private final NodeRows nodes;
     private final RetainedRows retained;
     private final CountedThings counted;
-    private final GroupMarkRows marks;
+    private final PartitionBookmarkRows bookmarks;
     private final HomeRows homes;
     private final ForeignClaims foreign;
     private final TenantRemoval tenants;
@@ -63,8 +63,8 @@ final class EntryApplier {
         sessions = new SessionRows(transaction, routes, wills, claims, states, counted, lateEnds);
         transits = new TransitRows(transaction, routes, claims, states, sessions);
         senders = new SenderRows(transaction);
-        marks = new GroupMarkRows(transaction);
-        homes = new HomeRows(transaction, claims, sessions, marks);
+        bookmarks = new PartitionBookmarkRows(transaction);
+        homes = new HomeRows(transaction, claims, sessions, bookmarks);
         foreign = new ForeignClaims(transaction, sessions);
         nodes = new NodeRows(transaction, sessions, new NodeRemains(transaction, sessions, wills), senders);
         retained = new RetainedRows(transaction, sessions, wills, new RetainedIndex(transaction), replaced);
@@ -136,11 +136,11 @@ final class EntryApplier {
         } else if (command instanceof Command.JoinNode join) {
             Result joined = join(join, sender);
             if (joined instanceof Result.Done) {
-                marks.joinedAlone();
+                bookmarks.joinedAlone();
             }
             return joined;
         } else if (command instanceof Command.JoinGroup join) {
-            return marks.isAsChecked(join) ? join(join.join(), sender) : GroupMarks.REPLACED;
+            return bookmarks.isAsChecked(join) ? join(join.join(), sender) : PartitionBookmarks.REPLACED;
         } else if (command instanceof Command.RenewNode renew) {
             return nodes.renew(renew.node(), renew.incarnation());
         } else if (command instanceof Command.LeaveNode leave) {
@@ -179,7 +179,7 @@ final class EntryApplier {
                 : instead;
     }
 
-    /** Only the group of a claim knows whether it is live. Here the lease of its node and later claims count. */
+    /** Only the partition of a claim knows whether it is live. Here the lease of its node and later claims count. */
     private @Nullable Result refusalOfForeign(Command.Retain retain, String sender) {
         Claim claim = retain.claim();
         if (claim == null || !transaction.head.division.isForeign(claim)) {
@@ -235,8 +235,8 @@ final class EntryApplier {
         } else if (command instanceof Command.SummarizeRoutes summarize) {
             return routes.summarize(summarize.group());
         } else if (command instanceof Command.Restored restored) {
-            if (transaction.restored(restored.backupTerm()) && marks.restored()) {
-                nodes.endAll(); // gateways may still run, with the other groups
+            if (transaction.restored(restored.backupTerm()) && bookmarks.restored()) {
+                nodes.endAll(); // gateways may still run, with the other partitions
             }
             return Result.DONE;
         }
@@ -249,8 +249,8 @@ final class EntryApplier {
         } else if (command instanceof Command.EndReplay end) {
             return counted.endReplay(end);
         } else if (command instanceof Command.SetQuota set) {
-            Result refusal = nodes.hasFurtherGroups()
-                    ? new Result.Refused(NodeRows.QUOTAS_OR_GROUPS)
+            Result refusal = nodes.hasFurtherPartitions()
+                    ? new Result.Refused(NodeRows.QUOTAS_OR_PARTITIONS)
                     : tenants.refusal(set.user());
             return refusal == null || set.limit() == null ? counted.set(set) : refusal;
         } else if (command instanceof Command.ShareRates share) {
@@ -267,10 +267,10 @@ final class EntryApplier {
         } else if (command instanceof Command.ExpireRetained) {
             return new Result.Expired(retained.deleteTooOld(REMOVALS));
         }
-        return applyToGroups(command, sender);
+        return applyToPartitions(command, sender);
     }
 
-    private Result applyToGroups(Command command, String sender) {
+    private Result applyToPartitions(Command command, String sender) {
         if (command instanceof Command.Divide divide) {
             // A sweep from before a restore has not seen all rows.
             return divide.isSettled() && !nodes.hasJoined(sender) ? NOT_JOINED : homes.divide(divide);
@@ -287,11 +287,11 @@ final class EntryApplier {
         } else if (command instanceof Command.SettleSession settle) {
             return homes.settle(settle);
         } else if (command instanceof Command.CopyRetained copy) {
-            Result refusal = marks.refusalOfCopy();
+            Result refusal = bookmarks.refusalOfCopy();
             Result result = refusal == null ? retained.copy(copy.retained()) : refusal;
-            return result instanceof Result.Done ? marks.copied() : result;
+            return result instanceof Result.Done ? bookmarks.copied() : result;
         } else if (command instanceof Command.DropRetained drop) {
-            marks.handedOver(drop.copy());
+            bookmarks.handedOver(drop.copy());
             return retained.drop(drop.topic());
         } else if (command instanceof Command.HoldTaken hold) {
             return foreign.hold(hold);

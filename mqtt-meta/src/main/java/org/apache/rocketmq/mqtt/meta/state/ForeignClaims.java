@@ -16,7 +16,7 @@ import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers, in a transaction, the latest claim of each client that acts here while another group has its session. So a
+ * Remembers, in a transaction, the latest claim of each client that acts here while another partition has its session. So a
  * delayed command of an earlier connection cannot undo one of a later connection.
  */
 record ForeignClaims(StateTransaction transaction, SessionRows sessions) {

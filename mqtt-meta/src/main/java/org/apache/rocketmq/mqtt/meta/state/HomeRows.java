@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * and gives a session away when its client is absent. The new home makes no claim while it awaits the session, so the two
  * copies stay the same. See ADR 046.
  */
-record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sessions, GroupMarkRows marks) {
+record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sessions, PartitionBookmarkRows bookmarks) {
 
     /** A node that has lost its lease has this time to store the last changes of its sessions. */
     static final long LAPSED_MILLIS = 60_000;
@@ -29,22 +29,22 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
     /** A copy must fit into a command. */
     private static final int MAX_HELD_BYTES = 1 << 20;
 
-    /** In place of a token: no earlier group has the session, and the next claim may begin one. */
+    /** In place of a token: no earlier partition has the session, and the next claim may begin one. */
     private static final long SEARCHED = 0;
 
     private static final long NO_TOKEN = -1;
 
     Result divide(Command.Divide command) {
         Division before = transaction.head.division;
-        if (before.groups() > 1 && before.number() != command.number()) {
+        if (before.partitions() > 1 && before.number() != command.number()) {
             return new Result.Refused("metadata group " + before.number() + " (expected: " + command.number() + ")");
         }
         if (command.groups() == 1) {
-            return new Result.Divided(before.groups(), before.isSettled(), transaction.head.epoch);
+            return new Result.Divided(before.partitions(), before.isSettled(), transaction.head.epoch);
         }
         Division after = new Division(
                 command.number(),
-                Math.max(before.groups(), command.groups()),
+                Math.max(before.partitions(), command.groups()),
                 before.isSettled() || command.isSettled());
         if (!after.equals(before)) {
             transaction.setDivision(after);
@@ -52,10 +52,10 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
         if (after.number() != Homes.ROOT) {
             transaction.skipEpochsTo(command.epoch());
         }
-        return new Result.Divided(after.groups(), after.isSettled(), transaction.head.epoch);
+        return new Result.Divided(after.partitions(), after.isSettled(), transaction.head.epoch);
     }
 
-    /** Null if this group may make a claim of the client now. */
+    /** Null if this partition may make a claim of the client now. */
     @Nullable
     Result beforeClaim(ClientId client) {
         Division division = transaction.head.division;
@@ -73,7 +73,7 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
         return hasArrived(client) ? null : await(client);
     }
 
-    /** Whether this home has the last word about a client. An earlier group can have it only from a backup. */
+    /** Whether this home has the last word about a client. An earlier partition can have it only from a backup. */
     private boolean hasArrived(ClientId client) {
         return tokenOf(client) == NO_TOKEN && (transaction.head.division.isSettled() || claims.latest(client) != null);
     }
@@ -128,7 +128,7 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
 
     Result copy(Command.CopySession command) {
         ClientId client = command.client();
-        Result refusal = marks.refusalOfCopy();
+        Result refusal = bookmarks.refusalOfCopy();
         if (refusal != null) {
             return refusal;
         }
@@ -143,7 +143,8 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
             claims.put(
                     client,
                     new ClaimRow(
-                            transaction.head.nextEpoch(), // tells whether the row is older than a restore of this group
+                            transaction.head
+                                    .nextEpoch(), // tells whether the row is older than a restore of this partition
                             false,
                             transaction.nowMillis - session.absentMillis(),
                             null,
@@ -153,7 +154,7 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
                             session.firstEpoch() == 0 ? session.epoch() : session.firstEpoch(),
                             session.holder()));
         }
-        return marks.copied();
+        return bookmarks.copied();
     }
 
     Result drop(Command.DropSession command) {
@@ -161,7 +162,7 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
         ClaimRow row = claims.latest(client);
         if (row != null && row.epoch() == command.epoch() && !row.isConnected()) {
             sessions.discard(client, row);
-            marks.handedOver(command.copy());
+            bookmarks.handedOver(command.copy());
         }
         return Result.DONE;
     }
@@ -177,7 +178,7 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
         }
         sessions.wills().published(row.epoch()); // the later state has dealt with it
         sessions.discard(client, row);
-        marks.handedOver(command.copy());
+        bookmarks.handedOver(command.copy());
         return Result.DONE;
     }
 

@@ -20,7 +20,7 @@ import org.apache.rocketmq.mqtt.meta.state.storage.RangeScan;
 import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the committed rows whose {@linkplain Homes home} is another group. Safe for any thread. */
+/** Reads the committed rows whose {@linkplain Homes home} is another partition. Safe for any thread. */
 record LeavingQueries(TableStore store, StateHeader head) {
 
     // The rows of a page move at the same time, and claims wait behind them.

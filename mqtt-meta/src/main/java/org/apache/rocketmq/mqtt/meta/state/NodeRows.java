@@ -23,7 +23,8 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
     /** The maximum number of ended claims for which one entry does what is due. */
     private static final int CLAIMS_PER_ENTRY = 1_000;
 
-    static final String QUOTAS_OR_GROUPS = "quotas are not available with metaGroups (expected: only one of the two)";
+    static final String QUOTAS_OR_PARTITIONS =
+            "quotas are not available with metaGroups (expected: only one of the two)";
 
     /** The refusal if the sender may not act for the node; null if it may. */
     Result.@Nullable Refused refusal(String node, String sender) {
@@ -49,10 +50,10 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
         return row != null && row.supports(feature);
     }
 
-    /** Whether the cluster uses further groups of the metadata, or a node is about to. */
-    boolean hasFurtherGroups() {
-        return Homes.groupsIn(transaction.head.featuresInUse) > 1
-                || all().values().stream().anyMatch(node -> Homes.groupsIn(node.features()) > 1);
+    /** Whether the cluster uses further partitions of the metadata, or a node is about to. */
+    boolean hasFurtherPartitions() {
+        return Homes.partitionsIn(transaction.head.featuresInUse) > 1
+                || all().values().stream().anyMatch(node -> Homes.partitionsIn(node.features()) > 1);
     }
 
     Result join(Command.JoinNode command, String sender) {
@@ -62,14 +63,14 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
         if (node.isEmpty() || node.indexOf('\0') >= 0) {
             return new Result.Refused("node name: " + node + " (expected: not empty, no U+0000)");
         }
-        int groups = Homes.groupsIn(transaction.head.featuresInUse);
-        int known = Homes.groupsIn(command.features());
-        if (known < groups) {
-            return new Result.Refused("metaGroups: " + (known - 1) + " groups (expected: the " + (groups - 1)
+        int partitions = Homes.partitionsIn(transaction.head.featuresInUse);
+        int known = Homes.partitionsIn(command.features());
+        if (known < partitions) {
+            return new Result.Refused("metaGroups: " + (known - 1) + " groups (expected: the " + (partitions - 1)
                     + " that the cluster uses)");
         }
         if (known > 1 && new QuotaRows(transaction).hasLimits()) {
-            return new Result.Refused(QUOTAS_OR_GROUPS);
+            return new Result.Refused(QUOTAS_OR_PARTITIONS);
         }
         Set<String> missing = new TreeSet<>(transaction.head.featuresInUse);
         missing.removeAll(command.features());

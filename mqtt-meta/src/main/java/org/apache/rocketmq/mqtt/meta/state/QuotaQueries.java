@@ -66,7 +66,7 @@ record QuotaQueries(TableStore store) {
             String user, QuotaKind kind, Account account, Set<QuotaKind> counted, StateHeader head) {
         boolean isCounted = kind.isRate()
                 ? account.limit() != null
-                : Quotas.tenantOf(user).isDefault() ? counted.contains(kind) : head.division.groups() == 1;
+                : Quotas.tenantOf(user).isDefault() ? counted.contains(kind) : head.division.partitions() == 1;
         if (!isCounted || (kind.isOfWholeTenant() && !Quotas.isTenant(user))) {
             return Optional.empty();
         }

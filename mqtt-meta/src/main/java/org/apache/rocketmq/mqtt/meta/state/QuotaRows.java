@@ -60,11 +60,11 @@ record QuotaRows(StateTransaction transaction) {
         return isCounted(kind) || isOfCountedTenant(name);
     }
 
-    /** Tenants see their use without a limit. Further groups would each know only a part of it. */
+    /** Tenants see their use without a limit. Further partitions would each know only a part of it. */
     private boolean isOfCountedTenant(String name) {
         return name.contains(Tenant.MARK)
                 && transaction.head.uses(Feature.FLEETS)
-                && transaction.head.division.groups() == 1;
+                && transaction.head.division.partitions() == 1;
     }
 
     boolean hasLimits() {

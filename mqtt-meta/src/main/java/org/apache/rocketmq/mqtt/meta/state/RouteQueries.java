@@ -19,7 +19,7 @@ import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 record RouteQueries(TableStore store) {
 
     /**
-     * The next rows of a snapshot. It leaves out the groups that had a summary when it began; the reader learns of later
+     * The next rows of a snapshot. It leaves out the branches that had a summary when it began; the reader learns of later
      * summaries only from the changes, because earlier pages may lack their shapes.
      */
     List<RouteRow> page(byte[] from, long revision, int most) {
@@ -29,9 +29,9 @@ record RouteQueries(TableStore store) {
             rows.seek(from);
             while (found.size() < most && rows.isValid()) {
                 RouteRow row = Keys.route(rows.key());
-                String group = summarized.isEmpty() ? null : RouteShapes.groupOf(row.kind(), row.key());
-                if (group != null && summarized.contains(group)) {
-                    rows.seek(Keys.afterTexts(Keys.group(row.owner(), group)));
+                String branch = summarized.isEmpty() ? null : RouteShapes.branchOf(row.kind(), row.key());
+                if (branch != null && summarized.contains(branch)) {
+                    rows.seek(Keys.afterTexts(Keys.branch(row.owner(), branch)));
                 } else {
                     if (row.kind() != Kind.SUMMARY || summarized.contains(row.key())) {
                         found.add(row);
@@ -45,13 +45,13 @@ record RouteQueries(TableStore store) {
 
     private Set<String> summarizedAt(long revision) {
         byte[] prefix = Keys.route(new RouteRow(Kind.SUMMARY, "", RouteRow.STORED, true));
-        Set<String> groups = new LinkedHashSet<>();
+        Set<String> branches = new LinkedHashSet<>();
         store.rows(Table.ROUTES, prefix, prefix, Integer.MAX_VALUE).forEach((key, since) -> {
             if (Codec.NUMBER.decode(since) <= revision) {
-                groups.add(Keys.route(key).key());
+                branches.add(Keys.route(key).key());
             }
         });
-        return groups;
+        return branches;
     }
 
     /** Reads one row for each key and owner. The revision is read last, so that no row is newer. */

@@ -70,29 +70,29 @@ record RouteRows(StateTransaction transaction, RecentChanges changes) {
     }
 
     /** See {@link Command.SummarizeRoutes}. */
-    Result summarize(String group) {
+    Result summarize(String branch) {
         if (!transaction.head.uses(Feature.FLEETS)) {
             return new Result.Refused("a summary of routes is " + Feature.NOT_YET);
         }
-        byte[] progress = transaction.get(Table.MIXED, progressKey(group));
+        byte[] progress = transaction.get(Table.MIXED, progressKey(branch));
         if (Arrays.equals(progress, COMPLETE)) {
             return Result.DONE;
         }
-        byte[] next = group.equals(RouteShapes.CLIENTS)
+        byte[] next = branch.equals(RouteShapes.CLIENTS)
                 ? COMPLETE
-                : countShapes(group, progress == null ? Table.NONE : progress);
-        transaction.put(Table.MIXED, progressKey(group), next);
+                : countShapes(branch, progress == null ? Table.NONE : progress);
+        transaction.put(Table.MIXED, progressKey(branch), next);
         if (!Arrays.equals(next, COMPLETE)) {
             return new Result.StillEnding();
         }
-        RouteRow summary = new RouteRow(Kind.SUMMARY, group, RouteRow.STORED, true);
+        RouteRow summary = new RouteRow(Kind.SUMMARY, branch, RouteRow.STORED, true);
         changed(summary);
         transaction.put(Table.ROUTES, Keys.route(summary), Codec.NUMBER.encode(transaction.head.revision));
         return Result.DONE;
     }
 
     /** @return the first key that is left */
-    private byte[] countShapes(String group, byte[] from) {
+    private byte[] countShapes(String branch, byte[] from) {
         Map<String, Long> shapes = new TreeMap<>();
         byte[] next;
         try (RangeScan rows = transaction.scan(Table.ROUTES)) {
@@ -100,7 +100,7 @@ record RouteRows(StateTransaction transaction, RecentChanges changes) {
             for (int counted = 0; counted < FILTERS_PER_STEP && rows.isValid(); ) {
                 byte[] key = rows.key();
                 RouteRow row = Keys.route(key);
-                byte[] prefix = Keys.group(row.owner(), group);
+                byte[] prefix = Keys.branch(row.owner(), branch);
                 if (Keys.startsWith(key, prefix)) {
                     shapes.merge(RouteShapes.of(row.key()), 1L, Long::sum);
                     counted++;
@@ -116,14 +116,14 @@ record RouteRows(StateTransaction transaction, RecentChanges changes) {
         return next;
     }
 
-    private static byte[] progressKey(String group) {
-        return Keys.join(Keys.SUMMARY_PROGRESS, Keys.of(group));
+    private static byte[] progressKey(String branch) {
+        return Keys.join(Keys.SUMMARY_PROGRESS, Keys.of(branch));
     }
 
     /** Whether the shape of a route is counted now, and not by a later step of a summary. */
     private boolean hasCountedShape(RouteRow row) {
-        String group = row.kind() == Kind.FILTER ? RouteShapes.groupOf(Kind.FILTER, row.key()) : null;
-        byte[] progress = group == null ? null : transaction.get(Table.MIXED, progressKey(group));
+        String branch = row.kind() == Kind.FILTER ? RouteShapes.branchOf(Kind.FILTER, row.key()) : null;
+        byte[] progress = branch == null ? null : transaction.get(Table.MIXED, progressKey(branch));
         return progress != null && Arrays.compareUnsigned(Keys.route(row), progress) < 0;
     }
 

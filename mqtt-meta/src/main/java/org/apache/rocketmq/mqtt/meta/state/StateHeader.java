@@ -58,7 +58,7 @@ final class StateHeader {
     }
 
     Result elsewhere(@Nullable AbsentSession session) {
-        return new Result.Elsewhere(division.groups(), epoch, session);
+        return new Result.Elsewhere(division.partitions(), epoch, session);
     }
 
     boolean uses(Feature feature) {

@@ -147,10 +147,10 @@ final class StateTransaction implements AutoCloseable {
     }
 
     void setDivision(Division division) {
-        boolean isNewGroup = division.number() != head.division.number();
+        boolean isNewPartition = division.number() != head.division.number();
         head.division = division;
         put(Table.HEAD, DIVISION_KEY, Division.CODEC.encode(division));
-        if (isNewGroup) {
+        if (isNewPartition) {
             skipEpochsToNow();
         }
     }

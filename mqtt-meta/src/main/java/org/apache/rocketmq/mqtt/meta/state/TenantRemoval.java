@@ -62,7 +62,9 @@ record TenantRemoval(StateTransaction transaction, SessionRows sessions, Retaine
     /** The refusal of a command that would store a name of a deleted tenant; null for other names. */
     @Nullable
     Result refusal(String name) {
-        return name.contains(Tenant.MARK) && transaction.has(Table.MIXED, mark(Quotas.tenantOf(name))) ? DELETED : null;
+        return name.contains(Tenant.MARK) && transaction.has(Table.MIXED, keyOfDeleted(Quotas.tenantOf(name)))
+                ? DELETED
+                : null;
     }
 
     /** A negative value removes its bookmark, which is always allowed. */
@@ -88,7 +90,7 @@ record TenantRemoval(StateTransaction transaction, SessionRows sessions, Retaine
                     .map(Tenant::new)
                     .filter(tenant -> stateOf(tenant) == TenantEntry.State.ACTIVE
                             || stateOf(tenant) == TenantEntry.State.SUSPENDED)
-                    .forEach(tenant -> transaction.delete(Table.MIXED, mark(tenant)));
+                    .forEach(tenant -> transaction.delete(Table.MIXED, keyOfDeleted(tenant)));
         }
         return result;
     }
@@ -98,7 +100,7 @@ record TenantRemoval(StateTransaction transaction, SessionRows sessions, Retaine
         return row == null ? null : TenantEntry.of(row).state();
     }
 
-    private static byte[] mark(Tenant tenant) {
+    private static byte[] keyOfDeleted(Tenant tenant) {
         return Keys.join(Keys.OF_DELETED_TENANT, Keys.of(tenant.name()));
     }
 
@@ -109,7 +111,7 @@ record TenantRemoval(StateTransaction transaction, SessionRows sessions, Retaine
             return new Result.Refused("tenant " + tenant + " is not being deleted");
         }
         if (isRoot) {
-            transaction.put(Table.MIXED, mark(tenant), Table.NONE);
+            transaction.put(Table.MIXED, keyOfDeleted(tenant), Table.NONE);
         }
         List<Range> ranges = rangesOf(tenant);
         byte[] from = command.from().key().bytes();

@@ -164,12 +164,12 @@ final class LateRoutesTest {
                         Host.system())) {
             long revision = done(lease.join("")).revision();
 
-            lease.inGroup(0).setRouteRevision(revision - 1);
+            lease.inPartition(0).setRouteRevision(revision - 1);
             assertThat(lease.isSure()).isTrue();
             assertThat(lease.isSureWithRoutes()).isFalse();
             assertThat(lease.runWithRoutes()).isEqualTo(RouteCopy.NO_RUN);
 
-            lease.inGroup(0).setRouteRevision(revision);
+            lease.inPartition(0).setRouteRevision(revision);
             assertThat(lease.isSureWithRoutes()).isTrue();
         }
     }

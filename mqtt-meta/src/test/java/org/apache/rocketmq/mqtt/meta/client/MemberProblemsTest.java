@@ -32,7 +32,7 @@ final class MemberProblemsTest {
     }
 
     @Test
-    void warnsOfAGroupOfTwo() {
+    void warnsOfAPartitionOfTwo() {
         assertThat(MemberProblems.of(List.of(LEADER))).isEmpty();
         assertThat(MemberProblems.of(List.of(LEADER, FOLLOWER)))
                 .singleElement(STRING)

@@ -18,7 +18,7 @@ final class HomesTest {
             .toList();
 
     @Test
-    void theFurtherGroupsGetEqualSharesAndTheRootNone() {
+    void theFurtherPartitionsGetEqualSharesAndTheRootNone() {
         Map<Integer, Long> shares =
                 FLEET.stream().collect(Collectors.groupingBy(client -> Homes.of(client, 11), Collectors.counting()));
 
@@ -28,63 +28,65 @@ final class HomesTest {
     }
 
     @Test
-    void aClientMovesOnlyToANewGroup() {
+    void aClientMovesOnlyToANewPartition() {
         for (ClientId client : FLEET.subList(0, 500)) {
-            for (int groups = 1; groups < Homes.MOST_GROUPS; groups++) {
-                assertThat(Homes.of(client, groups + 1)).isIn(Homes.of(client, groups), groups);
+            for (int partitions = 1; partitions < Homes.MOST_PARTITIONS; partitions++) {
+                assertThat(Homes.of(client, partitions + 1)).isIn(Homes.of(client, partitions), partitions);
             }
         }
     }
 
     @Test
     void theTopicsOfADeviceHaveOneHome() {
-        List<Integer> homes = Homes.upTo("v1/fleet/d17", Homes.MOST_GROUPS);
+        List<Integer> homes = Homes.upTo("v1/fleet/d17", Homes.MOST_PARTITIONS);
 
         assertThat(List.of("v1/fleet/d17/a/2", "v1/fleet/d17/", "v1/fleet/d17/#", "v1/fleet/d17/+/state"))
-                .allMatch(filter -> Homes.upTo(filter, Homes.MOST_GROUPS).equals(homes));
-        assertThat(Homes.upTo("v1/fleet/d18", Homes.MOST_GROUPS)).isNotEqualTo(homes);
+                .allMatch(filter -> Homes.upTo(filter, Homes.MOST_PARTITIONS).equals(homes));
+        assertThat(Homes.upTo("v1/fleet/d18", Homes.MOST_PARTITIONS)).isNotEqualTo(homes);
         assertThat(List.of("#", "v1/#", "v1/+/d17/state", "v1/fleet/+"))
-                .allMatch(filter -> Homes.upTo(filter, Homes.MOST_GROUPS).isEmpty());
-        assertThat(Homes.upTo("$SYS/#", Homes.MOST_GROUPS)).containsExactly(Homes.ROOT);
+                .allMatch(filter -> Homes.upTo(filter, Homes.MOST_PARTITIONS).isEmpty());
+        assertThat(Homes.upTo("$SYS/#", Homes.MOST_PARTITIONS)).containsExactly(Homes.ROOT);
     }
 
     @Test
     void aTenantIsSpreadByItsLocalNames() {
         Tenant tenant = new Tenant("team7");
-        int groups = Homes.MOST_GROUPS;
+        int partitions = Homes.MOST_PARTITIONS;
 
         assertThat(FLEET.stream()
                         .map(client -> Homes.of(tenant.qualify(client), 11))
                         .distinct())
                 .hasSize(10)
                 .doesNotContain(Homes.ROOT);
-        assertThat(Homes.upTo(tenant.qualify("v1/fleet/d17/#"), groups))
-                .isEqualTo(Homes.upTo(tenant.qualify("v1/fleet/d17/a/2"), groups))
-                .isNotEqualTo(Homes.upTo(tenant.qualify("v1/fleet/d18/a/2"), groups));
+        assertThat(Homes.upTo(tenant.qualify("v1/fleet/d17/#"), partitions))
+                .isEqualTo(Homes.upTo(tenant.qualify("v1/fleet/d17/a/2"), partitions))
+                .isNotEqualTo(Homes.upTo(tenant.qualify("v1/fleet/d18/a/2"), partitions));
         assertThat(List.of("#", "v1/#", "v1/fleet/+"))
-                .allMatch(filter -> Homes.upTo(tenant.qualify(filter), groups).isEmpty());
-        assertThat(Homes.upTo(tenant.qualify("$SYS/#"), groups)).containsExactly(Homes.ROOT);
-        assertThat(Homes.of(tenant.qualify(new ClientId("$share/g/t")), groups)).isEqualTo(Homes.ROOT);
+                .allMatch(
+                        filter -> Homes.upTo(tenant.qualify(filter), partitions).isEmpty());
+        assertThat(Homes.upTo(tenant.qualify("$SYS/#"), partitions)).containsExactly(Homes.ROOT);
+        assertThat(Homes.of(tenant.qualify(new ClientId("$share/g/t")), partitions))
+                .isEqualTo(Homes.ROOT);
         assertThat(List.of("$", "$tenant:", "$tenant:team7", "$tenant:team7/")).noneMatch(Homes::isOfRoot);
         assertThat(List.of("$share/", "$tenant:team7$")).allMatch(Homes::isOfRoot);
     }
 
     @Test
     void homesNeverChange() {
-        assertThat(Homes.upTo(new ClientId("device-1"), Homes.MOST_GROUPS)).containsExactly(0, 1, 10, 20, 28, 29);
+        assertThat(Homes.upTo(new ClientId("device-1"), Homes.MOST_PARTITIONS)).containsExactly(0, 1, 10, 20, 28, 29);
     }
 
     @Test
-    void anEpochNamesItsGroup() {
-        for (int group = 0; group < Homes.MOST_GROUPS; group++) {
-            long first = Homes.nextEpoch(Homes.firstEpoch(group), group);
-            long second = Homes.nextEpoch(first, group);
+    void anEpochNamesItsPartition() {
+        for (int partition = 0; partition < Homes.MOST_PARTITIONS; partition++) {
+            long first = Homes.nextEpoch(Homes.firstEpoch(partition), partition);
+            long second = Homes.nextEpoch(first, partition);
 
             assertThat(List.of(first, second))
                     .doesNotHaveDuplicates()
                     .isSorted()
                     .map(Homes::ofEpoch)
-                    .containsOnly(group);
+                    .containsOnly(partition);
         }
     }
 }

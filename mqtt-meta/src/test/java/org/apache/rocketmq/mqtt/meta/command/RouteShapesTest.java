@@ -20,28 +20,28 @@ final class RouteShapesTest {
     }
 
     @Test
-    void onlyFiltersBelowAnOrdinaryFirstLevelHaveAGroup() {
-        assertThat(RouteShapes.groupOf(Kind.FILTER, "dev/#")).isEqualTo("dev");
-        assertThat(RouteShapes.groupOf(Kind.FILTER, "/a")).isEmpty();
-        assertThat(RouteShapes.groupOf(Kind.PEER, "a/b")).isEqualTo(RouteShapes.CLIENTS);
+    void onlyFiltersBelowAnOrdinaryFirstLevelHaveABranch() {
+        assertThat(RouteShapes.branchOf(Kind.FILTER, "dev/#")).isEqualTo("dev");
+        assertThat(RouteShapes.branchOf(Kind.FILTER, "/a")).isEmpty();
+        assertThat(RouteShapes.branchOf(Kind.PEER, "a/b")).isEqualTo(RouteShapes.CLIENTS);
         assertThat(List.of("dev", "#", "+/a", "$SYS/a", "$share/g/a", "$amqp/exchange/key"))
                 .allSatisfy(filter ->
-                        assertThat(RouteShapes.groupOf(Kind.FILTER, filter)).isNull());
+                        assertThat(RouteShapes.branchOf(Kind.FILTER, filter)).isNull());
     }
 
     @Test
-    void eachTenantHasGroupsOfItsLocalFirstLevels() {
+    void eachTenantHasBranchesOfItsLocalFirstLevels() {
         Tenant tenant = new Tenant("team7");
         String filter = tenant.qualify("dev7/+/cmd");
         TopicName topic = new TopicName(tenant.qualify("dev7/17/cmd"));
 
-        assertThat(RouteShapes.groupOf(Kind.FILTER, filter))
+        assertThat(RouteShapes.branchOf(Kind.FILTER, filter))
                 .isEqualTo(tenant.qualify("dev7"))
-                .isEqualTo(RouteShapes.groupOf(topic));
+                .isEqualTo(RouteShapes.branchOf(topic));
         assertThat(RouteShapes.of(topic.value())).isEqualTo(tenant.qualify("dev7/0/y"));
         assertThat(RouteShapes.filterFor(RouteShapes.of(filter), topic.value())).isEqualTo(filter);
         assertThat(List.of("dev", "#", "+/a", "$SYS/a", "$amqp/exchange/key"))
-                .allSatisfy(local -> assertThat(RouteShapes.groupOf(Kind.FILTER, tenant.qualify(local)))
+                .allSatisfy(local -> assertThat(RouteShapes.branchOf(Kind.FILTER, tenant.qualify(local)))
                         .isNull());
     }
 

@@ -24,7 +24,7 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.meta.Cluster;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
-import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient.GroupInfo;
+import org.apache.rocketmq.mqtt.meta.member.PartitionAdminClient.PartitionInfo;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,8 +33,8 @@ final class CommitReportsTest {
 
     private static final String WRITER_BEGINS = "SegmentedRaftLogWorker.runWorker";
 
-    private final GroupAdminClient admin =
-            new GroupAdminClient(RaftSetup.tls(null), Duration.ofSeconds(30), Host.system());
+    private final PartitionAdminClient admin =
+            new PartitionAdminClient(RaftSetup.tls(null), Duration.ofSeconds(30), Host.system());
 
     /** Each start of a single member begins a term with one entry. That of the second start waits for the disk. */
     @Test
@@ -51,11 +51,11 @@ final class CommitReportsTest {
                 WRITER_BEGINS, (id, other, unused) -> RaftMembers.peerId(self).equals(id) && disk.join());
         try (MetaMember member = new MetaMember(settings, Host.system())) {
             member.begin();
-            GroupInfo group = Awaitility.await()
+            PartitionInfo partition = Awaitility.await()
                     .atMost(Duration.ofSeconds(30))
                     .until(() -> admin.ask(self).orElseThrow(), now -> now.lastIndex() > stored);
 
-            AppendEntriesReplyProto reply = send(self, heartbeatThatCommitsAll(self, group));
+            AppendEntriesReplyProto reply = send(self, heartbeatThatCommitsAll(self, partition));
             disk.complete(true);
 
             assertThat(reply.getResult()).isEqualTo(AppendEntriesReplyProto.AppendResult.SUCCESS);
@@ -65,16 +65,16 @@ final class CommitReportsTest {
         }
     }
 
-    private static AppendEntriesRequestProto heartbeatThatCommitsAll(String member, GroupInfo group) {
+    private static AppendEntriesRequestProto heartbeatThatCommitsAll(String member, PartitionInfo partition) {
         return AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
                         .setRequestorId(RaftMembers.peerId("leader").toByteString())
                         .setReplyId(RaftMembers.peerId(member).toByteString())
-                        .setRaftGroupId(
-                                RaftGroupIdProto.newBuilder().setId(group.id().toByteString())))
+                        .setRaftGroupId(RaftGroupIdProto.newBuilder()
+                                .setId(partition.id().toByteString())))
                 .setLeaderTerm(3)
-                .setPreviousLog(TermIndexProto.newBuilder().setTerm(2).setIndex(group.lastIndex()))
-                .setLeaderCommit(group.lastIndex())
+                .setPreviousLog(TermIndexProto.newBuilder().setTerm(2).setIndex(partition.lastIndex()))
+                .setLeaderCommit(partition.lastIndex())
                 .build();
     }
 

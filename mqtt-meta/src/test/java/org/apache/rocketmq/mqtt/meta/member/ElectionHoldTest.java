@@ -24,22 +24,22 @@ final class ElectionHoldTest {
     void memberStartsNoElectionWhileItIsNotAdded(@TempDir Path directory) throws IOException {
         MetaSettings settings = MetaSettings.alone(directory);
         RaftProperties properties = RaftSetup.of(settings);
-        GroupFile group = GroupFile.startedWith(List.of(RaftMembers.ALONE));
+        PartitionFile partition = PartitionFile.startedWith(List.of(RaftMembers.ALONE));
         try (RaftServer server = RaftServer.newBuilder()
                         .setServerId(RaftMembers.peerId(RaftMembers.ALONE))
-                        .setGroup(RaftMembers.of(group))
+                        .setGroup(RaftMembers.of(partition))
                         .setProperties(properties)
                         .setStateMachine(new BaseStateMachine())
                         .build();
                 ThreadScheduler scheduler = new ThreadScheduler("test-scheduler")) {
             server.start();
-            RaftServer.Division division = server.getDivision(group.id());
+            RaftServer.Division division = server.getDivision(partition.id());
             Awaitility.await().until(division.getInfo()::isLeaderReady);
             long term = division.getInfo().getCurrentTerm();
 
             new ElectionHold(division, () -> false, scheduler).run();
-            server.transferLeadership(
-                    new TransferLeadershipRequest(ClientId.randomId(), server.getId(), group.id(), 1, null, 10_000));
+            server.transferLeadership(new TransferLeadershipRequest(
+                    ClientId.randomId(), server.getId(), partition.id(), 1, null, 10_000));
 
             Awaitility.await().until(division.getInfo()::isCandidate);
             assertThat(division.getInfo().getCurrentTerm()).isEqualTo(term);

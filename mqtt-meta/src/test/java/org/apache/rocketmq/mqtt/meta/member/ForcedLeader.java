@@ -19,7 +19,7 @@ public final class ForcedLeader {
 
     /** Returns whether the next member has become the leader. */
     public static boolean transfer(String leader, String next) throws IOException {
-        RaftGroupId group = new GroupAdminClient(RaftSetup.tls(null), Duration.ofSeconds(10), Host.system())
+        RaftGroupId partition = new PartitionAdminClient(RaftSetup.tls(null), Duration.ofSeconds(10), Host.system())
                 .ask(leader)
                 .orElseThrow()
                 .id();
@@ -29,7 +29,7 @@ public final class ForcedLeader {
             connection.addRaftPeers(List.of(RaftMembers.peer(leader)));
             return connection
                     .sendRequest(new TransferLeadershipRequest(
-                            client, RaftMembers.peerId(leader), group, 1, RaftMembers.peerId(next), 2_000))
+                            client, RaftMembers.peerId(leader), partition, 1, RaftMembers.peerId(next), 2_000))
                     .isSuccess();
         }
     }

@@ -44,8 +44,8 @@ final class JoiningTest {
 
     private static final String SENDING = GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST;
 
-    private final GroupAdminClient admin =
-            new GroupAdminClient(RaftSetup.tls(null), Duration.ofSeconds(30), Host.system());
+    private final PartitionAdminClient admin =
+            new PartitionAdminClient(RaftSetup.tls(null), Duration.ofSeconds(30), Host.system());
     private final List<RaftServer> servers = new ArrayList<>();
 
     @TempDir
@@ -54,14 +54,14 @@ final class JoiningTest {
     private List<String> both = List.of();
     private String leader = "";
     private String joining = "";
-    private GroupFile group = GroupFile.startedWith(List.of());
+    private PartitionFile partition = PartitionFile.startedWith(List.of());
 
     @BeforeEach
     void choose() throws IOException {
         both = Cluster.freeAddresses(2);
         leader = both.get(0);
         joining = both.get(1);
-        group = GroupFile.startedWith(List.of(leader));
+        partition = PartitionFile.startedWith(List.of(leader));
     }
 
     @AfterEach
@@ -78,9 +78,9 @@ final class JoiningTest {
         MetaSettings settings = settings(joining);
         List<Throwable> failures = new ArrayList<>();
 
-        new GroupJoin(
+        new PartitionJoin(
                         settings,
-                        new GroupFinder(settings, admin, Host.system()),
+                        new PartitionFinder(settings, admin, Host.system()),
                         admin,
                         this::openAndClose,
                         failures::add,
@@ -119,7 +119,7 @@ final class JoiningTest {
         for (int i = 0; i < 20; i++) {
             write(division, 100_000);
         }
-        start(joining, new GroupFile(group.id(), List.of(), both), RaftSetup.of(settings(joining)));
+        start(joining, new PartitionFile(partition.id(), List.of(), both), RaftSetup.of(settings(joining)));
         List<Integer> sizes = new CopyOnWriteArrayList<>();
         onSending(request -> {
             // the leader can add it before it has all entries; then no time limit applies
@@ -140,7 +140,7 @@ final class JoiningTest {
     }
 
     private void add() throws IOException {
-        RaftClientReply reply = admin.change(leader, group.id(), List.of(leader), both, Duration.ofSeconds(30));
+        RaftClientReply reply = admin.change(leader, partition.id(), List.of(leader), both, Duration.ofSeconds(30));
         if (!reply.isSuccess()) {
             throw reply.getException();
         }
@@ -171,7 +171,7 @@ final class JoiningTest {
         }
     }
 
-    private RaftServer.Division openAndClose(GroupFile found) throws IOException {
+    private RaftServer.Division openAndClose(PartitionFile found) throws IOException {
         RaftServer.Division division = start(joining, found, RaftSetup.of(settings(joining)));
         division.close();
         return division;
@@ -183,12 +183,12 @@ final class JoiningTest {
     }
 
     private RaftServer.Division startLeader(RaftProperties properties) throws IOException {
-        RaftServer.Division division = start(leader, group, properties);
+        RaftServer.Division division = start(leader, partition, properties);
         Awaitility.await().atMost(Duration.ofSeconds(30)).until(division.getInfo()::isLeaderReady);
         return division;
     }
 
-    private RaftServer.Division start(String self, GroupFile file, RaftProperties properties) throws IOException {
+    private RaftServer.Division start(String self, PartitionFile file, RaftProperties properties) throws IOException {
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RaftMembers.peerId(self))
                 .setGroup(RaftMembers.of(file))

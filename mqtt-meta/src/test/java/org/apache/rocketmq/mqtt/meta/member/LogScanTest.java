@@ -92,17 +92,17 @@ final class LogScanTest {
 
     @Test
     void runningMemberReportsADamagedEntry(@TempDir Path folder) throws IOException {
-        RaftGroupId group = RaftGroupId.randomId();
+        RaftGroupId partition = RaftGroupId.randomId();
         byte[] changed = intact.clone();
         changed[positionOf("sender-0")] = 0;
-        Path current = Files.createDirectories(folder.resolve("raft/" + group.getUuid() + "/current"));
+        Path current = Files.createDirectories(folder.resolve("raft/" + partition.getUuid() + "/current"));
         Files.write(current.resolve(OPEN), changed);
-        GroupAdminClient unused = new GroupAdminClient(RaftSetup.tls(null), Duration.ZERO, Host.system());
+        PartitionAdminClient unused = new PartitionAdminClient(RaftSetup.tls(null), Duration.ZERO, Host.system());
 
         try (StateChecksums checksums = new StateChecksums(Host.system());
                 MemberAudit audit = new MemberAudit(
                         MetaSettings.alone(folder), checksums, DiskRoom.of(folder), unused, Host.system())) {
-            audit.readLog(group);
+            audit.readLog(partition);
 
             assertThat(audit.damages()).singleElement(STRING).contains("log entry 1 is damaged", "restart");
         }

@@ -27,7 +27,7 @@ final class RaftLogFolderTest {
         long last = backup.scan(entry -> {}).lastIndex();
         List<String> members = List.of("d:8081", "e:8081", "f:8081");
 
-        RaftLogFolder restored = backup.moveToRestoredGroup(backup.restoredId(members), members);
+        RaftLogFolder restored = backup.moveToRestoredPartition(backup.restoredId(members), members);
 
         List<LogEntryProto> entries = new ArrayList<>();
         assertThat(restored.scan(entries::add).damage()).isEmpty();

@@ -36,7 +36,7 @@ final class UnreadyLeaderTest {
     @Test
     void aMemberThatHasAppliedItsLogLeadsInsteadOfOneThatHasNot(@TempDir Path directory) throws IOException {
         List<String> addresses = Cluster.freeAddresses(2);
-        GroupFile group = GroupFile.startedWith(addresses);
+        PartitionFile partition = PartitionFile.startedWith(addresses);
         BaseStateMachine stuck = new BaseStateMachine() {
             @Override
             public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
@@ -44,10 +44,10 @@ final class UnreadyLeaderTest {
                 return super.applyTransaction(transaction);
             }
         };
-        try (RaftServer first = start(addresses, 0, group, directory, new BaseStateMachine());
-                RaftServer second = start(addresses, 1, group, directory, stuck)) {
+        try (RaftServer first = start(addresses, 0, partition, directory, new BaseStateMachine());
+                RaftServer second = start(addresses, 1, partition, directory, stuck)) {
             try {
-                passLeadershipBack(first.getDivision(group.id()), second.getDivision(group.id()));
+                passLeadershipBack(first.getDivision(partition.id()), second.getDivision(partition.id()));
             } finally {
                 mayApply.complete(null);
             }
@@ -102,14 +102,14 @@ final class UnreadyLeaderTest {
     }
 
     private static RaftServer start(
-            List<String> addresses, int number, GroupFile group, Path directory, BaseStateMachine machine)
+            List<String> addresses, int number, PartitionFile partition, Path directory, BaseStateMachine machine)
             throws IOException {
         String self = addresses.get(number);
         MetaSettings settings =
                 new MetaSettings(self, addresses, directory.resolve("m" + number), MetaSettings.Timing.DEFAULT, null);
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RaftMembers.peerId(self))
-                .setGroup(RaftMembers.of(group))
+                .setGroup(RaftMembers.of(partition))
                 .setProperties(RaftSetup.of(settings))
                 .setParameters(RaftSetup.tls(null))
                 .setStateMachine(machine)

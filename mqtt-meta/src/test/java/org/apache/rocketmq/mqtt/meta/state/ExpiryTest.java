@@ -267,7 +267,7 @@ final class ExpiryTest extends StateTestBase {
 
     private Claim declare(String name, QueueSettings settings) {
         Claim claim = claimQueue(name).claim();
-        List<TopicFilter> marks = new QueueDefinition(settings, List.of(), List.of()).marks();
+        List<TopicFilter> marks = new QueueDefinition(settings, List.of(), List.of()).pseudoFilters();
         for (TopicFilter mark : marks) {
             SessionChange marked =
                     new SessionChange.Subscribed(mark, Qos.AT_MOST_ONCE, new QueueName("q"), StartPoint.EARLIEST);

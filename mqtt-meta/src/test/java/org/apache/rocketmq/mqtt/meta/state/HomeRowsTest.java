@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The steps of a move from the root to the only further group, and the claims of that group at the root. */
+/** The steps of a move from the root to the only further partition, and the claims of that partition at the root. */
 final class HomeRowsTest extends StateTestBase {
 
     private static final ClientId CLIENT = new ClientId("c");
@@ -135,7 +135,7 @@ final class HomeRowsTest extends StateTestBase {
     }
 
     @Test
-    void aRestoredGroupKeepsItsNumberAndSkipsItsEpochs() {
+    void aRestoredPartitionKeepsItsNumberAndSkipsItsEpochs() {
         assertThat(home.apply("n1", new Command.Divide(1, 2, true, 0))).isInstanceOf(Result.Divided.class);
         long before = home.claim("n1", "c", false, null).claim().epoch();
         homeState.close();
@@ -178,7 +178,7 @@ final class HomeRowsTest extends StateTestBase {
     }
 
     @Test
-    void aLaterClaimOfAnotherGroupFencesTheRetainedMessagesOfAnEarlierOne() {
+    void aLaterClaimOfAnotherPartitionFencesTheRetainedMessagesOfAnEarlierOne() {
         Claim earlier = new Claim(CLIENT, Homes.nextEpoch(Homes.firstEpoch(1), 1));
         Claim later = new Claim(CLIENT, Homes.nextEpoch(earlier.epoch(), 1));
 

@@ -47,7 +47,7 @@ final class RouteSummaryTest {
     }
 
     @Test
-    void aSnapshotHasShapesInPlaceOfTheRoutesOfAGroup() {
+    void aSnapshotHasShapesInPlaceOfTheRoutesOfABranch() {
         join("n1", "n2");
         add("n1", "dev", "dev/1/2", "dev/+/3", "dev0/1");
         add("n2", "de/1", "dev/4/5", "+/1");
@@ -152,8 +152,8 @@ final class RouteSummaryTest {
         }
     }
 
-    private Result summarize(String group) {
-        return writer.apply("n1", new Command.SummarizeRoutes(group));
+    private Result summarize(String branch) {
+        return writer.apply("n1", new Command.SummarizeRoutes(branch));
     }
 
     private void add(String node, String... filters) {

@@ -30,7 +30,7 @@ public final class MemoryMetadata implements SessionStore, WillStore, RetainedSt
     private final AtomicLong epochs = new AtomicLong();
     private final Map<ClientId, SessionState> sessions = new ConcurrentHashMap<>();
     private final Map<Claim, Will> wills = new ConcurrentHashMap<>();
-    private final Map<String, Long> marks = new TreeMap<>(); // guarded by this
+    private final Map<String, Long> numbers = new TreeMap<>(); // guarded by this
 
     @Override
     public CompletionStage<Claimed> claim(ClientId client, boolean clean, @Nullable Will will) {
@@ -84,7 +84,7 @@ public final class MemoryMetadata implements SessionStore, WillStore, RetainedSt
 
     @Override
     public synchronized CompletionStage<Map<String, Long>> load(String prefix) {
-        Map<String, Long> found = new TreeMap<>(marks);
+        Map<String, Long> found = new TreeMap<>(numbers);
         found.keySet().removeIf(name -> !name.startsWith(prefix));
         return CompletableFuture.completedStage(found);
     }
@@ -98,7 +98,7 @@ public final class MemoryMetadata implements SessionStore, WillStore, RetainedSt
     @Override
     public synchronized CompletionStage<Boolean> saveIf(Map<String, Long> expected, Map<String, Long> bookmarks) {
         boolean isAsExpected = expected.entrySet().stream()
-                .allMatch(each -> marks.getOrDefault(each.getKey(), -1L) == Math.max(-1, each.getValue()));
+                .allMatch(each -> numbers.getOrDefault(each.getKey(), -1L) == Math.max(-1, each.getValue()));
         if (isAsExpected) {
             set(bookmarks);
         }
@@ -106,8 +106,8 @@ public final class MemoryMetadata implements SessionStore, WillStore, RetainedSt
     }
 
     private void set(Map<String, Long> bookmarks) {
-        marks.putAll(bookmarks);
-        marks.values().removeIf(value -> value < 0);
+        numbers.putAll(bookmarks);
+        numbers.values().removeIf(value -> value < 0);
     }
 
     @Override

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A named queue as its stored session has it. The filters are subscriptions of the session. The settings, gaps
- * and periods are <i>marks</i>: subscriptions that are never read, so that one write changes them together with the positions.
+ * and periods are <i>pseudo filters</i>: subscriptions that are never read, so that one write changes them together with the positions.
  *
  * @param filters all that the queue reads, qualified: its bindings, and removed bindings with waiting messages
  * @param periods of the bindings on all ways to the queue; empty if each filter is a binding
@@ -33,14 +33,14 @@ public record QueueDefinition(
     /** The session is read and written as a whole. */
     private static final int MAX_CHARACTERS = 1 << 20;
 
-    private static final String MARK = "$queue-mark/";
-    private static final String SETTINGS = MARK + "settings/";
-    private static final String GAP = MARK + "gap/";
-    private static final String PERIOD = MARK + "binding/";
-    private static final String KEPT = MARK + "kept/";
+    private static final String PSEUDO = "$queue-mark/";
+    private static final String SETTINGS = PSEUDO + "settings/";
+    private static final String GAP = PSEUDO + "gap/";
+    private static final String PERIOD = PSEUDO + "binding/";
+    private static final String KEPT = PSEUDO + "kept/";
 
-    /** The session has this mark while consumers may have had messages that it has not recorded. */
-    public static final TopicFilter IN_USE = new TopicFilter(MARK + "in-use");
+    /** The session has this pseudo filter while consumers may have had messages that it has not recorded. */
+    public static final TopicFilter IN_USE = new TopicFilter(PSEUDO + "in-use");
 
     private static final Codec<TopicFilter> FILTER = Codec.TEXT.as(TopicFilter::new, TopicFilter::value);
     private static final Codec<StartPoint> POINT = Codec.record(StartPoint.class, Codec.map(Codec.TEXT, Codec.I64));
@@ -50,7 +50,7 @@ public record QueueDefinition(
     private static final Codec<BindingPeriod> PERIOD_FORMAT =
             Codec.record(BindingPeriod.class, Binding.FORMAT, POINT, POINT.optional());
 
-    /** As release 9dc8cae3 has it. Periods travel as marks among the filters. */
+    /** As release 9dc8cae3 has it. Periods travel as pseudo filters among the filters. */
     public static final Codec<QueueDefinition> FORMAT = Codec.record(
                     Sent.class, QueueSettings.FORMAT, FILTER.list(), GAP_FORMAT.list())
             .as(Sent::toDefinition, Sent::new);
@@ -59,14 +59,17 @@ public record QueueDefinition(
         Sent(QueueDefinition queue) {
             this(
                     queue.settings,
-                    Stream.concat(queue.filters.stream(), queue.marksOfPeriods())
+                    Stream.concat(queue.filters.stream(), queue.pseudoFiltersOfPeriods())
                             .toList(),
                     queue.gaps);
         }
 
         QueueDefinition toDefinition() {
             return new QueueDefinition(
-                    settings, filters.stream().filter(each -> !isMark(each)).toList(), gaps, periodsIn(filters));
+                    settings,
+                    filters.stream().filter(each -> !isPseudoFilter(each)).toList(),
+                    gaps,
+                    periodsIn(filters));
         }
     }
 
@@ -105,7 +108,7 @@ public record QueueDefinition(
                 settings = QueueSettings.FORMAT.decode(contentOf(each));
             } else if (each.value().startsWith(GAP)) {
                 gaps.add(GAP_FORMAT.decode(contentOf(each)));
-            } else if (!isMark(each)) {
+            } else if (!isPseudoFilter(each)) {
                 filters.add(each);
             }
         }
@@ -122,12 +125,12 @@ public record QueueDefinition(
         return all.stream().flatMap(each -> Stream.ofNullable(periodIn(each))).toList();
     }
 
-    /** Null if the filter is not the mark of a period. Marks are routes, so each gateway learns of all bindings. This one names its tenant. */
+    /** Null if the filter is not the pseudo filter of a period. Pseudo filters are routes, so each gateway learns of all bindings. This one names its tenant. */
     public static @Nullable BindingPeriod periodIn(TopicFilter filter) {
         return filter.value().startsWith(PERIOD) ? PERIOD_FORMAT.decode(contentOf(filter)) : null;
     }
 
-    /** How long the metadata keeps an unused queue. It has a mark of its own, so that members need not know the settings. */
+    /** How long the metadata keeps an unused queue. It has a pseudo filter of its own, so that members need not know the settings. */
     public static long keptSeconds(SessionState state) {
         return state.subscriptions().keySet().stream()
                 .map(TopicFilter::value)
@@ -137,37 +140,38 @@ public record QueueDefinition(
                 .orElse(0);
     }
 
-    /** Whether this is the mark that each declared queue has. */
+    /** Whether this is the pseudo filter that each declared queue has. */
     public static boolean isSettings(TopicFilter filter) {
         return filter.value().startsWith(SETTINGS);
     }
 
-    public static boolean isMark(TopicFilter filter) {
-        return filter.value().startsWith(MARK);
+    public static boolean isPseudoFilter(TopicFilter filter) {
+        return filter.value().startsWith(PSEUDO);
     }
 
-    private static byte[] contentOf(TopicFilter mark) {
-        return Base64.getUrlDecoder().decode(mark.value().substring(mark.value().lastIndexOf('/') + 1));
+    private static byte[] contentOf(TopicFilter pseudoFilter) {
+        return Base64.getUrlDecoder()
+                .decode(pseudoFilter.value().substring(pseudoFilter.value().lastIndexOf('/') + 1));
     }
 
-    private static TopicFilter mark(String prefix, byte[] content) {
+    private static TopicFilter pseudoFilter(String prefix, byte[] content) {
         return new TopicFilter(prefix + Base64.getUrlEncoder().withoutPadding().encodeToString(content));
     }
 
-    public List<TopicFilter> marks() {
+    public List<TopicFilter> pseudoFilters() {
         return Stream.of(
                         Stream.of(
-                                mark(SETTINGS, QueueSettings.FORMAT.encode(settings)),
+                                pseudoFilter(SETTINGS, QueueSettings.FORMAT.encode(settings)),
                                 new TopicFilter(KEPT + settings.keptSeconds())),
-                        gaps.stream().map(gap -> mark(GAP, GAP_FORMAT.encode(gap))),
-                        marksOfPeriods())
-                .flatMap(marks -> marks)
+                        gaps.stream().map(gap -> pseudoFilter(GAP, GAP_FORMAT.encode(gap))),
+                        pseudoFiltersOfPeriods())
+                .flatMap(pseudoFilters -> pseudoFilters)
                 .toList();
     }
 
-    private Stream<TopicFilter> marksOfPeriods() {
+    private Stream<TopicFilter> pseudoFiltersOfPeriods() {
         String prefix = PERIOD + tenant().qualify("");
-        return periods.stream().map(period -> mark(prefix, PERIOD_FORMAT.encode(period)));
+        return periods.stream().map(period -> pseudoFilter(prefix, PERIOD_FORMAT.encode(period)));
     }
 
     /** A queue always reads the topic with which the default exchange reaches it. */
@@ -296,9 +300,9 @@ public record QueueDefinition(
                 periods.stream().filter(each -> !gone.contains(each)).toList());
     }
 
-    /** Whether its filters and marks take all the room that a queue has in the metadata. */
+    /** Whether its filters and pseudo filters take all the room that a queue has in the metadata. */
     public boolean isFull() {
-        return Stream.concat(filters().stream(), marks().stream())
+        return Stream.concat(filters().stream(), pseudoFilters().stream())
                         .mapToInt(each -> each.value().length())
                         .sum()
                 > MAX_CHARACTERS;

@@ -118,7 +118,7 @@ public final class SpecialTopics {
             return DelayedTopic.PREFIX + " is for publishers (expected: the filter without it)";
         } else if (ReplayFilter.isOne(text)) {
             return filter.firstLevel() + "/ begins a replay (expected: a subscription of one client)";
-        } else if (DottedFilters.isOne(filter) || QueueDefinition.isMark(filter)) {
+        } else if (DottedFilters.isOne(filter) || QueueDefinition.isPseudoFilter(filter)) {
             return filter.firstLevel() + "/ is for AMQP queues (expected: another filter)";
         } else if (PRIVATE_QUEUES.matcher(text).lookingAt()) {
             return "AMQP queues with generated names are private (expected: a filter outside $amqp/amq.default/amq/gen/)";

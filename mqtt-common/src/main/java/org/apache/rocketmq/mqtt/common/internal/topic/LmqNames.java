@@ -166,11 +166,11 @@ public final class LmqNames {
 
     /** The tenant of the filter or client, also if the name is a hash. Feeds and buckets have the default one. */
     public static Tenant tenantOf(String queue) {
-        int mark = queue.indexOf(TENANT);
-        if (mark < 0) {
+        int tenantAt = queue.indexOf(TENANT);
+        if (tenantAt < 0) {
             return Tenant.DEFAULT;
         }
-        String rest = queue.substring(mark + TENANT.length());
+        String rest = queue.substring(tenantAt + TENANT.length());
         return Tenant.of(Tenant.MARK + rest.replace('%', '/').replace("~24", "$"));
     }
 

@@ -76,8 +76,8 @@ final class QueuesOfTenantsTest {
         assertThat(queue.ways()).isEqualTo(plain.ways());
         assertThat(queue.filters())
                 .isEqualTo(plain.filters().stream().map(ACME::qualify).toList());
-        assertThat(queue.marks().stream().map(Tenant::local)).containsExactlyElementsOf(plain.marks());
-        assertThat(queue.marks())
+        assertThat(queue.pseudoFilters().stream().map(Tenant::local)).containsExactlyElementsOf(plain.pseudoFilters());
+        assertThat(queue.pseudoFilters())
                 .filteredOn(mark -> QueueDefinition.periodIn(mark) != null)
                 .extracting(Tenant::of)
                 .containsExactly(ACME, ACME);

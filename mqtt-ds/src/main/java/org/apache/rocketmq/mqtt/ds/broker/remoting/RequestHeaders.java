@@ -30,7 +30,7 @@ public final class RequestHeaders {
     /** Between the topics of {@link #consumeStats}. */
     public static final String TOPIC_SEPARATOR = ";";
 
-    private static final String SEND_GROUP = "GID_MQTT_SEND";
+    private static final String PRODUCER_GROUP = "GID_MQTT_SEND";
 
     private RequestHeaders() {}
 
@@ -43,7 +43,7 @@ public final class RequestHeaders {
     public static SendMessageRequestHeaderV2 send(
             String topic, int queueId, int queuesOfNewTopic, Map<String, String> properties, long nowMillis) {
         SendMessageRequestHeaderV2 header = new SendMessageRequestHeaderV2();
-        header.setA(SEND_GROUP);
+        header.setA(PRODUCER_GROUP);
         header.setB(topic);
         header.setC(TopicValidator.AUTO_CREATE_TOPIC_KEY_TOPIC);
         header.setD(queuesOfNewTopic);
@@ -71,7 +71,7 @@ public final class RequestHeaders {
     public static PullMessageRequestHeader pull(String topic, int queueId, long offset, int max, long holdMillis) {
         PullMessageRequestHeader header = new PullMessageRequestHeader();
         header.setConsumerGroup(
-                AccessRights.GROUP); // its prefix is that of a system group, which needs no subscription
+                AccessRights.CONSUMER_GROUP); // its prefix is that of a system group, which needs no subscription
         header.setTopic(topic);
         header.setQueueId(queueId);
         header.setQueueOffset(offset);
@@ -94,7 +94,7 @@ public final class RequestHeaders {
 
     public static GetConsumeStatsRequestHeader consumeStats(List<String> topics) {
         GetConsumeStatsRequestHeader header = new GetConsumeStatsRequestHeader();
-        header.setConsumerGroup(AccessRights.GROUP);
+        header.setConsumerGroup(AccessRights.CONSUMER_GROUP);
         header.setTopicList(String.join(TOPIC_SEPARATOR, topics));
         return header;
     }

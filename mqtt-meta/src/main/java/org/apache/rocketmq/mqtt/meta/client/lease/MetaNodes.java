@@ -48,9 +48,9 @@ public final class MetaNodes implements Nodes, LeaseRenewals {
         return clusterState.features().contains(feature.name());
     }
 
-    /** The number of groups of the metadata that all live nodes have joined. */
-    public int commonGroups() {
-        return Homes.groupsIn(clusterState.features());
+    /** The number of partitions of the metadata that all live nodes have joined. */
+    public int commonPartitions() {
+        return Homes.partitionsIn(clusterState.features());
     }
 
     public boolean isAnyReady() {

@@ -20,17 +20,17 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Command;
-import org.apache.rocketmq.mqtt.meta.command.GroupMarks;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
+import org.apache.rocketmq.mqtt.meta.command.PartitionBookmarks;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews the lease of this node in each group of the metadata. If it cannot renew one in time, the node counts as dead: its
- * claims and duties end, and it joins all groups again as a new run. Safe for any thread. Sends one command at a time to
- * each group. Ends when the node leaves.
+ * Renews the lease of this node in each partition of the metadata. If it cannot renew one in time, the node counts as dead: its
+ * claims and duties end, and it joins all partitions again as a new run. Safe for any thread. Sends one command at a time to
+ * each partition. Ends when the node leaves.
  */
 public final class NodeLease implements AutoCloseable {
 
@@ -42,7 +42,7 @@ public final class NodeLease implements AutoCloseable {
     private static final long JOIN_PAUSE_MILLIS = 200;
 
     private final Host host;
-    private final InGroup[] groups;
+    private final InPartition[] partitions;
     private final Scheduler scheduler;
     private final String node;
     private final String peerAddress;
@@ -61,8 +61,8 @@ public final class NodeLease implements AutoCloseable {
     /** When {@link #renew} last ran. A long time since then shows that the process was suspended. */
     private volatile long ranAt;
 
-    /** By the number of the group; empty if there is only one. */
-    private volatile List<GroupMarks> checked = List.of();
+    /** By the number of the partition; empty if there is only one. */
+    private volatile List<PartitionBookmarks> checked = List.of();
 
     private volatile Consumer<Throwable> replaced = fault -> {};
 
@@ -80,14 +80,14 @@ public final class NodeLease implements AutoCloseable {
     /** @param revision later routes are granted only when this run has them, or has ended */
     private record Run(long incarnation, long revision) {}
 
-    /** The lease in one group. */
-    public final class InGroup {
+    /** The lease in one partition. */
+    public final class InPartition {
         private final MetaClient client;
 
         /** When the last successful renewal was sent. Only valid while {@link #isHeld}. */
         private volatile long renewedAt;
 
-        /** The last run that the group has confirmed. */
+        /** The last run that the partition has confirmed. */
         private volatile Run run = new Run(RouteCopy.NO_RUN, Long.MAX_VALUE);
 
         /** Up to which revision this node has the routes; -1 while it loads a snapshot. */
@@ -95,7 +95,7 @@ public final class NodeLease implements AutoCloseable {
 
         private boolean isSending; // guarded by the NodeLease
 
-        private InGroup(MetaClient client) {
+        private InPartition(MetaClient client) {
             this.client = client;
         }
 
@@ -127,7 +127,7 @@ public final class NodeLease implements AutoCloseable {
     /**
      * Any thread calls {@code lost} when the run has ended, and {@code joinedAgain} when a new one has begun.
      *
-     * @param clients by the number of their group
+     * @param clients by the number of their partition
      */
     public NodeLease(
             List<MetaClient> clients,
@@ -140,7 +140,7 @@ public final class NodeLease implements AutoCloseable {
             Host host) {
         this.host = host;
         this.incarnation = host.millis();
-        this.groups = clients.stream().map(InGroup::new).toArray(InGroup[]::new);
+        this.partitions = clients.stream().map(InPartition::new).toArray(InPartition[]::new);
         this.scheduler = scheduler;
         this.node = node;
         this.peerAddress = peerAddress;
@@ -149,15 +149,15 @@ public final class NodeLease implements AutoCloseable {
         this.leaseNanos = TimeUnit.MILLISECONDS.toNanos(leaseMillis);
         this.ranAt = host.nanos();
         this.renewal = scheduler.every(
-                Math.max(20, leaseMillis / 3), () -> Arrays.stream(groups).forEach(this::renew));
+                Math.max(20, leaseMillis / 3), () -> Arrays.stream(partitions).forEach(this::renew));
     }
 
-    public int groups() {
-        return groups.length;
+    public int partitions() {
+        return partitions.length;
     }
 
-    public InGroup inGroup(int number) {
-        return groups[number];
+    public InPartition inPartition(int number) {
+        return partitions[number];
     }
 
     /** Joins like a node of an earlier release, unless the cluster already uses other features. All calls apply. */
@@ -165,9 +165,9 @@ public final class NodeLease implements AutoCloseable {
         features = features.commonWith(offered);
     }
 
-    /** Joins only groups that still have these marks, and otherwise tells the listener. */
-    public void joinOnly(List<GroupMarks> marks, Consumer<Throwable> listener) {
-        checked = marks;
+    /** Joins only partitions that still have these bookmarks, and otherwise tells the listener. */
+    public void joinOnly(List<PartitionBookmarks> bookmarks, Consumer<Throwable> listener) {
+        checked = bookmarks;
         replaced = listener;
     }
 
@@ -204,17 +204,17 @@ public final class NodeLease implements AutoCloseable {
 
     /** See {@link RouteCopy#run}. */
     public long runWithRoutes() {
-        long ofRoot = groups[Homes.ROOT].run.incarnation();
-        for (InGroup group : groups) {
-            Run last = group.run;
-            if (last.incarnation() != ofRoot || group.routeRevision < last.revision()) {
+        long ofRoot = partitions[Homes.ROOT].run.incarnation();
+        for (InPartition partition : partitions) {
+            Run last = partition.run;
+            if (last.incarnation() != ofRoot || partition.routeRevision < last.revision()) {
                 return RouteCopy.NO_RUN;
             }
         }
         return ofRoot;
     }
 
-    /** Whether all groups have confirmed the present run, and none is known to have ended it. */
+    /** Whether all partitions have confirmed the present run, and none is known to have ended it. */
     public boolean isHeld() {
         return isHeld;
     }
@@ -233,8 +233,8 @@ public final class NodeLease implements AutoCloseable {
     public boolean isRenewed() {
         boolean isRenewed = isHeld;
         long now = host.nanos();
-        for (InGroup group : groups) {
-            isRenewed &= now - group.renewedAt < leaseNanos / 4 * 3;
+        for (InPartition partition : partitions) {
+            isRenewed &= now - partition.renewedAt < leaseNanos / 4 * 3;
         }
         return isRenewed;
     }
@@ -251,37 +251,38 @@ public final class NodeLease implements AutoCloseable {
         });
     }
 
-    /** The root comes last, so a node that it lists has joined all its groups. */
+    /** The root comes last, so a node that it lists has joined all its partitions. */
     private CompletionStage<Outcome> sendJoin(String gone) {
         long run = incarnation;
         Set<String> ofRoot = new HashSet<>(features.names());
         CompletionStage<Outcome> others = CompletableFuture.completedStage(new Outcome(Result.DONE, 0));
-        for (int number = 1; number < groups.length; number++) {
-            InGroup group = groups[number];
+        for (int number = 1; number < partitions.length; number++) {
+            InPartition partition = partitions[number];
             ofRoot.add(Homes.feature(number));
             others = others.thenCombine(
-                    group.run.incarnation() == run
-                            ? keepWhileJoining(group, run)
-                            : send(group, run, joining(number, run, gone, features.names())),
+                    partition.run.incarnation() == run
+                            ? keepWhileJoining(partition, run)
+                            : send(partition, run, joining(number, run, gone, features.names())),
                     (before, outcome) -> isDone(before) ? outcome : before);
         }
         return others.thenCompose(outcome -> isDone(outcome)
-                ? send(groups[Homes.ROOT], run, joining(Homes.ROOT, run, gone, ofRoot))
+                ? send(partitions[Homes.ROOT], run, joining(Homes.ROOT, run, gone, ofRoot))
                 : CompletableFuture.completedStage(outcome));
     }
 
-    private Command joining(int group, long run, String gone, Set<String> offered) {
+    private Command joining(int partition, long run, String gone, Set<String> offered) {
         Command.JoinNode join = new Command.JoinNode(node, run, peerAddress, gone, offered);
         if (checked.isEmpty()) {
             return join;
         }
-        GroupMarks marks = checked.get(group);
-        return new Command.JoinGroup(join, marks.get(GroupMarks.ID), marks.get(GroupMarks.RESTORED_AT));
+        PartitionBookmarks bookmarks = checked.get(partition);
+        return new Command.JoinGroup(
+                join, bookmarks.get(PartitionBookmarks.ID), bookmarks.get(PartitionBookmarks.RESTORED_AT));
     }
 
     /** A run that has ended never joins again, because other nodes pass its end on. */
-    private CompletionStage<Outcome> keepWhileJoining(InGroup group, long run) {
-        return send(group, run, new Command.RenewNode(node, run)).thenApply(outcome -> {
+    private CompletionStage<Outcome> keepWhileJoining(InPartition partition, long run) {
+        return send(partition, run, new Command.RenewNode(node, run)).thenApply(outcome -> {
             if (isDone(outcome)) {
                 return outcome;
             }
@@ -299,25 +300,25 @@ public final class NodeLease implements AutoCloseable {
         return outcome != null && outcome.result() instanceof Result.Done;
     }
 
-    private CompletionStage<Outcome> send(InGroup group, long run, Command command) {
+    private CompletionStage<Outcome> send(InPartition partition, long run, Command command) {
         long sentAt = host.nanos();
-        return group.client.send(command).whenComplete((outcome, fault) -> {
+        return partition.client.send(command).whenComplete((outcome, fault) -> {
             if (isDone(outcome)) {
-                renewed(group, new Run(run, outcome.revision()), sentAt);
+                renewed(partition, new Run(run, outcome.revision()), sentAt);
             }
         });
     }
 
-    private void renewed(InGroup group, Run run, long sentAt) {
+    private void renewed(InPartition partition, Run run, long sentAt) {
         synchronized (this) {
             if (run.incarnation() != incarnation) {
                 return;
             }
-            if (group.run.incarnation() != incarnation) {
-                group.run = run;
+            if (partition.run.incarnation() != incarnation) {
+                partition.run = run;
             }
-            group.renewedAt = sentAt;
-            if (Arrays.stream(groups).allMatch(each -> each.run.incarnation() == incarnation)) {
+            partition.renewedAt = sentAt;
+            if (Arrays.stream(partitions).allMatch(each -> each.run.incarnation() == incarnation)) {
                 isHeld = !hasLeft;
                 joined = true;
             }
@@ -334,29 +335,29 @@ public final class NodeLease implements AutoCloseable {
         renewalListeners.add(listener);
     }
 
-    private void renew(InGroup group) {
+    private void renew(InPartition partition) {
         long run;
         synchronized (this) {
             isUnsureSinceSuspension |= wasSuspended() && !isSure();
             ranAt = host.nanos();
-            if (!joined || isJoining || group.isSending || hasLeft) {
+            if (!joined || isJoining || partition.isSending || hasLeft) {
                 return;
             }
-            group.isSending = true;
+            partition.isSending = true;
             run = incarnation;
         }
         long sentAt = host.nanos();
         boolean wasHeld = isHeld;
-        CompletionStage<Outcome> unused = send(group, run, new Command.RenewNode(node, run))
+        CompletionStage<Outcome> unused = send(partition, run, new Command.RenewNode(node, run))
                 .whenComplete((outcome, fault) -> {
-                    if (outcome != null && outcome.result() instanceof Result.Refused refused && ends(group, run)) {
+                    if (outcome != null && outcome.result() instanceof Result.Refused refused && ends(partition, run)) {
                         LOG.error(
                                 "this node has lost its lease, its sessions have ended node={} why={}",
                                 node,
                                 refused.why());
-                        // Before the sessions close, so that their wills are due in all groups.
-                        Arrays.stream(groups)
-                                .filter(other -> !other.equals(group))
+                        // Before the sessions close, so that their wills are due in all partitions.
+                        Arrays.stream(partitions)
+                                .filter(other -> !other.equals(partition))
                                 .forEach(other -> leave(other, run));
                         lost.run();
                         joinAgain();
@@ -371,20 +372,20 @@ public final class NodeLease implements AutoCloseable {
                         LOG.warn("lease not renewed node={}", node, fault);
                     }
                     synchronized (this) {
-                        group.isSending = false;
+                        partition.isSending = false;
                     }
                     if (isHeld && fault == null && host.nanos() - sentAt > leaseNanos / 3) {
-                        renew(group); // the next renewal was due meanwhile, and this one may be too old
+                        renew(partition); // the next renewal was due meanwhile, and this one may be too old
                     }
                 });
     }
 
-    /** False if another group has reported the end of the run before. */
-    private synchronized boolean ends(InGroup group, long run) {
+    /** False if another partition has reported the end of the run before. */
+    private synchronized boolean ends(InPartition partition, long run) {
         if (hasLeft || run != incarnation) {
             return false;
         }
-        group.isSending = false;
+        partition.isSending = false;
         isJoining = true;
         nextRun();
         return true;
@@ -408,8 +409,8 @@ public final class NodeLease implements AutoCloseable {
                         "another process has this node name, this one waits until it stops node={} address={}",
                         node,
                         taken.peerAddress());
-            } else if (outcome != null && outcome.result().equals(GroupMarks.REPLACED)) {
-                replaced.accept(new GatewayException(Category.FATAL, GroupMarks.REPLACED.why()));
+            } else if (outcome != null && outcome.result().equals(PartitionBookmarks.REPLACED)) {
+                replaced.accept(new GatewayException(Category.FATAL, PartitionBookmarks.REPLACED.why()));
                 return; // what this node knows of routes and moves is wrong for good
             } else {
                 LOG.warn("cannot join, will be retried node={} outcome={}", node, outcome, fault);
@@ -427,13 +428,13 @@ public final class NodeLease implements AutoCloseable {
             isHeld = false;
         }
         tellListeners();
-        return Stages.all(Arrays.stream(groups)
-                .map(group -> group.client.send(new Command.LeaveNode(node, incarnation)))
+        return Stages.all(Arrays.stream(partitions)
+                .map(partition -> partition.client.send(new Command.LeaveNode(node, incarnation)))
                 .toList());
     }
 
-    private void leave(InGroup group, long run) {
-        CompletionStage<Outcome> unused = group.client.send(new Command.LeaveNode(node, run));
+    private void leave(InPartition partition, long run) {
+        CompletionStage<Outcome> unused = partition.client.send(new Command.LeaveNode(node, run));
     }
 
     @Override

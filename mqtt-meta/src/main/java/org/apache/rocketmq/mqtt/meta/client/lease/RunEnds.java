@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.meta.command.ClusterState;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 
 /**
- * Ends the run of another node in all groups when one has ended it. Otherwise a node that is cut off from one group would
+ * Ends the run of another node in all partitions when one has ended it. Otherwise a node that is cut off from one partition would
  * keep duties and wills in the others, which it cannot work on. Safe for any thread.
  */
 public final class RunEnds {
@@ -33,8 +33,8 @@ public final class RunEnds {
                 clients.stream().map(client -> ClusterState.UNKNOWN).toArray(ClusterState[]::new));
     }
 
-    public void changed(int group, ClusterState latest) {
-        for (Node node : states.getAndSet(group, latest).nodes()) {
+    public void changed(int partition, ClusterState latest) {
+        for (Node node : states.getAndSet(partition, latest).nodes()) {
             if (!node.name().equals(self) && !latest.lives(node.name(), node.incarnation())) {
                 end(node);
             }
@@ -43,9 +43,9 @@ public final class RunEnds {
 
     private void end(Node node) {
         Command leave = new Command.LeaveNode(node.name(), node.incarnation());
-        for (int group = 0; group < clients.size(); group++) {
-            MetaClient client = clients.get(group);
-            if (states.get(group).lives(node.name(), node.incarnation())) {
+        for (int partition = 0; partition < clients.size(); partition++) {
+            MetaClient client = clients.get(partition);
+            if (states.get(partition).lives(node.name(), node.incarnation())) {
                 CompletionStage<Outcome> unused = retry.run(failures -> client.send(leave));
             }
         }

@@ -9,12 +9,12 @@ import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
 
 /**
- * The connection to the metadata group. Safe for any thread; apart from {@link #check}, no method blocks. Stages fail
+ * The connection to the metadata partition. Safe for any thread; apart from {@link #check}, no method blocks. Stages fail
  * with a {@link org.apache.rocketmq.mqtt.common.runtime.GatewayException}.
  */
 public interface Transport extends AutoCloseable {
 
-    /** Checks the members before the first request. Blocks for some seconds; fails if they belong to several groups. */
+    /** Checks the members before the first request. Blocks for some seconds; fails if they belong to several partitions. */
     default void check() {}
 
     /** The known members, for operators; empty for a member in this process. */

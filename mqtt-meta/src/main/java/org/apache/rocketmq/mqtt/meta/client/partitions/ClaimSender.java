@@ -26,7 +26,7 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 final class ClaimSender {
     private static final Backoff PAUSES = new Backoff(500, 500);
 
-    private final Groups groups;
+    private final Partitions partitions;
     private final SessionMover mover;
     private final String node;
     private final Scheduler scheduler;
@@ -35,8 +35,8 @@ final class ClaimSender {
     /** The last waiting claim of each client. Later ones follow it, so that the newest connection wins. */
     private final Map<ClientId, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
 
-    ClaimSender(Groups groups, SessionMover mover, String node, Scheduler scheduler) {
-        this.groups = groups;
+    ClaimSender(Partitions partitions, SessionMover mover, String node, Scheduler scheduler) {
+        this.partitions = partitions;
         this.mover = mover;
         this.node = node;
         this.scheduler = scheduler;
@@ -54,10 +54,10 @@ final class ClaimSender {
     }
 
     private CompletionStage<Outcome> withRoutes(Supplier<CompletionStage<Outcome>> claim) {
-        long since = groups.root().meta().host().nanos();
+        long since = partitions.root().meta().host().nanos();
         return claim.get().thenApply(outcome -> {
             if (outcome.result() instanceof Result.Claimed claimed && claimed.addsRoutes()) {
-                groups.of(claimed.outcome().claim()).routes().adopt(claimed.routes(), outcome, since);
+                partitions.of(claimed.outcome().claim()).routes().adopt(claimed.routes(), outcome, since);
             }
             return outcome;
         });
@@ -68,7 +68,7 @@ final class ClaimSender {
     }
 
     private CompletionStage<Outcome> afterMove(Command.ClaimSession command, BooleanSupplier isWanted) {
-        MoveWait wait = new MoveWait(scheduler, groups.root().meta().host());
+        MoveWait wait = new MoveWait(scheduler, partitions.root().meta().host());
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletionStage<?> before = waiting.put(command.client(), done);
         CompletionStage<?> start = before == null ? wait.pause() : before;
@@ -93,7 +93,7 @@ final class ClaimSender {
     /** Completes when all nodes know the client's new route. */
     CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
         long attempt = attempts.incrementAndGet();
-        MetaOperations meta = groups.of(parked).meta();
+        MetaOperations meta = partitions.of(parked).meta();
         CompletionStage<Outcome> done = withRoutes(
                         () -> meta.done(new Command.UnparkSession(node, parked, seal, attempt), Category.RETRY))
                 .thenCompose(this::withParts);
@@ -114,7 +114,7 @@ final class ClaimSender {
     /** Turns {@link Result.ClaimedInParts} into {@link Result.Claimed}. */
     CompletionStage<Outcome> withParts(Outcome outcome) {
         return outcome.result() instanceof Result.ClaimedInParts large
-                ? new PartReader(groups)
+                ? new PartReader(partitions)
                         .complete(large)
                         .thenApply(claimed ->
                                 new Outcome(new Result.Claimed(claimed, large.dueWills()), outcome.revision()))

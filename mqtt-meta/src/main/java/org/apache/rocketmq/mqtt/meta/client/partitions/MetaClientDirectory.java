@@ -20,12 +20,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param longestMillis how long the metadata keeps sessions at most
  */
-public record MetaClientDirectory(Groups groups, long longestMillis, Scheduler scheduler) implements ClientDirectory {
+public record MetaClientDirectory(Partitions partitions, long longestMillis, Scheduler scheduler)
+        implements ClientDirectory {
 
     @Override
     public CompletionStage<Optional<Found>> find(ClientId client) {
-        return afterMove(client, new MoveWait(scheduler, groups.root().meta().host()), false)
-                .thenCompose(found -> new PartReader(groups)
+        return afterMove(
+                        client, new MoveWait(scheduler, partitions.root().meta().host()), false)
+                .thenCompose(found -> new PartReader(partitions)
                         .complete(found.state(), found.parts())
                         .thenApply(state ->
                                 Optional.ofNullable(found.client()).map(entry -> new Found(entryOf(entry), state))));
@@ -40,8 +42,8 @@ public record MetaClientDirectory(Groups groups, long longestMillis, Scheduler s
                 selection.state() != State.AWAY,
                 selection.state() != State.CONNECTED,
                 selection.node());
-        return (Homes.isOfRoot(selection.prefix()) ? new Groups(List.of(groups.root())) : groups)
-                .inEach(group -> group.meta().ask(query).thenApply(Answer.ClientPage.class::cast))
+        return (Homes.isOfRoot(selection.prefix()) ? new Partitions(List.of(partitions.root())) : partitions)
+                .inEach(partition -> partition.meta().ask(query).thenApply(Answer.ClientPage.class::cast))
                 .thenApply(pages -> Answer.ClientPage.merge(pages, most))
                 .thenApply(page ->
                         new Page(page.clients().stream().map(this::entryOf).toList(), page.next()));
@@ -49,7 +51,7 @@ public record MetaClientDirectory(Groups groups, long longestMillis, Scheduler s
 
     /** Waits a moment for a parked client, because the caller will turn to its gateway. */
     private CompletionStage<Answer.FoundClient> afterMove(ClientId client, MoveWait wait, boolean wasParked) {
-        return search(client, Homes.upTo(client, groups.size())).thenCompose(found -> {
+        return search(client, Homes.upTo(client, partitions.size())).thenCompose(found -> {
             if (found.client() != null && found.client().isParked() && !wait.isOver()) {
                 return wait.pause().thenCompose(over -> afterMove(client, wait, true));
             }
@@ -61,7 +63,8 @@ public record MetaClientDirectory(Groups groups, long longestMillis, Scheduler s
 
     /** Asks in the order in which a session moves, so it cannot miss one. */
     private CompletionStage<Answer.FoundClient> search(ClientId client, List<Integer> homes) {
-        return groups.get(homes.get(0))
+        return partitions
+                .get(homes.get(0))
                 .meta()
                 .ask(new Query.FindClient(client, true))
                 .thenApply(Answer.FoundClient.class::cast)

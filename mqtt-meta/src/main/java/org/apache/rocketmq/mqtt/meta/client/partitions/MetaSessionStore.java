@@ -51,7 +51,7 @@ public final class MetaSessionStore implements Sessions {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaSessionStore.class);
 
-    private final Groups groups;
+    private final Partitions partitions;
     private final ClaimSender claims;
     private final EarlierMembers members;
     private final String node;
@@ -59,17 +59,18 @@ public final class MetaSessionStore implements Sessions {
     private final TakenMessages taken;
     private final List<Runnable> losses = new CopyOnWriteArrayList<>();
 
-    public MetaSessionStore(Groups groups, SessionMover mover, String node, NodeLease lease, Scheduler scheduler) {
+    public MetaSessionStore(
+            Partitions partitions, SessionMover mover, String node, NodeLease lease, Scheduler scheduler) {
         this.lease = lease;
-        this.groups = groups;
-        this.members = groups.root().meta().members();
+        this.partitions = partitions;
+        this.members = partitions.root().meta().members();
         this.node = node;
-        this.claims = new ClaimSender(groups, mover, node, scheduler);
-        this.taken = new TakenMessages(groups.root().meta(), this::writeTaken, scheduler);
+        this.claims = new ClaimSender(partitions, mover, node, scheduler);
+        this.taken = new TakenMessages(partitions.root().meta(), this::writeTaken, scheduler);
     }
 
     private MetaOperations metaOf(Claim claim) {
-        return groups.of(claim).meta();
+        return partitions.of(claim).meta();
     }
 
     @Override
@@ -93,7 +94,7 @@ public final class MetaSessionStore implements Sessions {
             ClaimRequest request, Person holder, long approvedEpoch, BooleanSupplier isWanted) {
         CompletionStage<Outcome> sent = claims.claim(commandOf(request).by(holder, approvedEpoch), isWanted);
         return sent.thenCompose(outcome -> outcome.result() instanceof Result.Occupied other
-                ? new PartReader(groups)
+                ? new PartReader(partitions)
                         .complete(other.session().state(), other.parts())
                         .<Answer>thenApply(other.session()::with)
                 : claimed(request.client(), sent)
@@ -132,7 +133,7 @@ public final class MetaSessionStore implements Sessions {
                         .exceptionallyCompose(fault -> giveUp(claimed.outcome(), fault))
                         .thenCompose(here -> withTaken(claimed.outcome()));
             }
-            groups.root().meta().checkLimits(outcome.result());
+            partitions.root().meta().checkLimits(outcome.result());
             if (outcome.result() instanceof Result.Moving) {
                 return CompletableFuture.failedStage(
                         new GatewayException(Category.RETRY, client + " is moving to another gateway; try again"));
@@ -157,7 +158,7 @@ public final class MetaSessionStore implements Sessions {
     private <T> CompletionStage<T> giveUp(Claimed claimed, Throwable fault) {
         CompletionStage<Void> unused = release(claimed.claim(), List.of());
         if (claimed.overtaken() != null) {
-            groups.of(claimed.claim()).wills().report(claimed.overtaken());
+            partitions.of(claimed.claim()).wills().report(claimed.overtaken());
         }
         return CompletableFuture.failedStage(fault);
     }
@@ -186,15 +187,15 @@ public final class MetaSessionStore implements Sessions {
         if (!members.hasFormat4()) {
             return this::writeTaken;
         }
-        ProgressPack[] packs = new ProgressPack[groups.size()];
+        ProgressPack[] packs = new ProgressPack[partitions.size()];
         return new Pack() {
             @Override
             public CompletionStage<Set<Integer>> write(Claim claim, List<SessionChange> changes) {
-                GroupClient group = groups.of(claim);
-                if (packs[group.number()] == null) {
-                    packs[group.number()] = new ProgressPack(group.meta(), MetaSessionStore.this);
+                PartitionClient partition = partitions.of(claim);
+                if (packs[partition.number()] == null) {
+                    packs[partition.number()] = new ProgressPack(partition.meta(), MetaSessionStore.this);
                 }
-                return packs[group.number()].write(claim, changes);
+                return packs[partition.number()].write(claim, changes);
             }
 
             @Override
@@ -213,7 +214,8 @@ public final class MetaSessionStore implements Sessions {
         if (all.stream().noneMatch(SessionChange.Subscribed.class::isInstance)) {
             return meta.done(new Command.WriteSession(claim, all)).thenApply(MetaSessionStore::notTaken);
         }
-        return groups.of(claim)
+        return partitions
+                .of(claim)
                 .routes()
                 .addWith(
                         routesOf(all),
@@ -226,7 +228,7 @@ public final class MetaSessionStore implements Sessions {
 
     /**
      * The filters for which this node will need a route. That of a shared subscription belongs to its group, and that of
-     * a queue's mark must end with the mark.
+     * a queue's pseudo filter must end with the filter.
      */
     private List<TopicFilter> routesOf(List<SessionChange> changes) {
         List<TopicFilter> filters = new ArrayList<>(1);
@@ -234,7 +236,7 @@ public final class MetaSessionStore implements Sessions {
             for (SessionChange change : changes) {
                 if (change instanceof SessionChange.Subscribed subscribed
                         && !subscribed.filter().isShared()
-                        && !QueueDefinition.isMark(subscribed.filter())) {
+                        && !QueueDefinition.isPseudoFilter(subscribed.filter())) {
                     filters.add(subscribed.filter());
                 }
             }
@@ -369,7 +371,8 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public CompletionStage<Void> claimsKnownToAll() {
-        return Stages.all(
-                groups.all().stream().map(group -> group.meta().knownToAll()).toList());
+        return Stages.all(partitions.all().stream()
+                .map(partition -> partition.meta().knownToAll())
+                .toList());
     }
 }

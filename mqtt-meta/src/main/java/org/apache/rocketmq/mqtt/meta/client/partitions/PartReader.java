@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.meta.command.SessionParts;
  * Reads the parts of a large session, page by page. Only the latest claim changes them, so its holder gets a consistent
  * state. Safe for any thread.
  */
-record PartReader(Groups groups) {
+record PartReader(Partitions partitions) {
 
     /** @param parts 0 if the state is complete */
     CompletionStage<SessionState> complete(SessionState state, long parts) {
@@ -39,7 +39,8 @@ record PartReader(Groups groups) {
     }
 
     private CompletionStage<List<SessionState>> read(long parts, String from, List<SessionState> pages) {
-        return groups.ofEpoch(parts)
+        return partitions
+                .ofEpoch(parts)
                 .meta()
                 .ask(new Query.ReadParts(parts, from))
                 .thenCompose(answer -> {

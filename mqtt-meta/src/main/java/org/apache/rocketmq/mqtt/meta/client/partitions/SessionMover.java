@@ -20,39 +20,39 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a claim to the group that has the session, and moves the session to its {@linkplain Homes home} first if it can.
+ * Sends a claim to the partition that has the session, and moves the session to its {@linkplain Homes home} first if it can.
  * Any node may repeat the steps of a move, or continue them after a crash. See ADR 046. Safe for any thread.
  */
 public final class SessionMover {
 
-    /** Each further attempt follows a move by another node, or further groups. */
+    /** Each further attempt follows a move by another node, or further partitions. */
     private static final int MAX_ATTEMPTS = 6;
 
-    private final Groups groups;
+    private final Partitions partitions;
     private final NodeLease lease;
     private final Meters.Counter moved;
 
-    private final GroupsInUse inUse;
+    private final PartitionsInUse inUse;
 
     /** The newest connection of a client must win. */
     private final InOrder<ClientId> claims = new InOrder<>();
 
-    public SessionMover(Groups groups, GroupsInUse inUse, NodeLease lease, Meters meters) {
-        this.groups = groups;
+    public SessionMover(Partitions partitions, PartitionsInUse inUse, NodeLease lease, Meters meters) {
+        this.partitions = partitions;
         this.inUse = inUse;
         this.lease = lease;
         this.moved = meters.counter("mqtt_meta_moved", "kind", "session");
     }
 
-    /** The result is that of a single group. */
+    /** The result is that of a single partition. */
     CompletionStage<Outcome> claim(ClientId client, Command claim, BooleanSupplier isWanted) {
-        return groups.size() == 1
-                ? groups.root().meta().send(claim, isWanted)
+        return partitions.size() == 1
+                ? partitions.root().meta().send(claim, isWanted)
                 : claims.run(client, () -> attempt(client, claim, isWanted, 1));
     }
 
     private CompletionStage<Outcome> attempt(ClientId client, Command claim, BooleanSupplier isWanted, int number) {
-        // One group may have the next run already, but its claims would be taken for lost.
+        // One partition may have the next run already, but its claims would be taken for lost.
         if (!lease.isHeld() || number > MAX_ATTEMPTS || !isWanted.getAsBoolean()) {
             return CompletableFuture.failedStage(
                     new GatewayException(Category.RETRY, client + " cannot be claimed now"));
@@ -67,11 +67,11 @@ public final class SessionMover {
         return find(client, new Command.LocateSession(client), () -> true).thenApply(Optional::isEmpty);
     }
 
-    /** The outcome in the group that keeps the client. Empty if the command has not been applied, and the home is ready for it. */
+    /** The outcome in the partition that keeps the client. Empty if the command has not been applied, and the home is ready for it. */
     private CompletionStage<Optional<Outcome>> find(ClientId client, Command command, BooleanSupplier isWanted) {
         int count = inUse.count();
-        List<GroupClient> homes =
-                Homes.upTo(client, count).stream().map(groups::get).toList();
+        List<PartitionClient> homes =
+                Homes.upTo(client, count).stream().map(partitions::get).toList();
         return homes.get(homes.size() - 1).meta().send(command, isWanted).thenCompose(outcome -> {
             if (outcome.result() instanceof Result.Awaited awaited) {
                 return new Search(client, command, count, homes, awaited.token()).from(0, 0);
@@ -87,11 +87,11 @@ public final class SessionMover {
         private final ClientId client;
         private final Command command;
         private final int count;
-        private final List<GroupClient> homes;
+        private final List<PartitionClient> homes;
         private final MetaOperations home;
         private final long token;
 
-        Search(ClientId client, Command command, int count, List<GroupClient> homes, long token) {
+        Search(ClientId client, Command command, int count, List<PartitionClient> homes, long token) {
             this.client = client;
             this.command = command;
             this.count = count;
@@ -100,7 +100,7 @@ public final class SessionMover {
             this.token = token;
         }
 
-        /** @param epoch the highest of the groups before */
+        /** @param epoch the highest of the partitions before */
         CompletionStage<Optional<Outcome>> from(int index, long epoch) {
             if (index == homes.size() - 1) {
                 return home.done(new Command.SettleSession(client, token, epoch), Category.RETRY)

@@ -25,7 +25,7 @@ import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 
 /**
- * Moves messages of QoS 2 from shared groups, which the root has, to sessions in other Raft groups. The root holds a message
+ * Moves messages of QoS 2 from shared groups, which the root has, to sessions in other partitions. The root holds a message
  * from when it leaves the shared group until the session has it. If the gateway fails in between, the client's next claim
  * finds it there. Safe for any thread.
  */

@@ -33,7 +33,7 @@ public final class TenantSweep implements Duties.Duty {
     private static final Logger LOG = LoggerFactory.getLogger(TenantSweep.class);
     private static final long RETRY_MILLIS = 1_000;
 
-    private final Groups groups;
+    private final Partitions partitions;
     private final String node;
     private final Tenants tenants;
     private final Function<Tenant, CompletionStage<Void>> prepare;
@@ -47,18 +47,18 @@ public final class TenantSweep implements Duties.Duty {
     private CompletableFuture<Void> work = CompletableFuture.completedFuture(null);
 
     public TenantSweep(
-            Groups groups,
+            Partitions partitions,
             String node,
             Tenants tenants,
             Function<Tenant, CompletionStage<Void>> prepare,
             Scheduler scheduler) {
-        this.groups = groups;
+        this.partitions = partitions;
         this.node = node;
         this.tenants = tenants;
         this.prepare = prepare;
         this.scheduler = scheduler;
         this.owner = task -> scheduler.after(0, task);
-        this.log = LogThrottle.everyTenSeconds(groups.root().meta().host()::nanos);
+        this.log = LogThrottle.everyTenSeconds(partitions.root().meta().host()::nanos);
     }
 
     @Override
@@ -103,7 +103,7 @@ public final class TenantSweep implements Duties.Duty {
         return null;
     }
 
-    /** Rows move only to groups with higher numbers, so none is missed. */
+    /** Rows move only to partitions with higher numbers, so none is missed. */
     private CompletionStage<Boolean> delete(TenantEntry entry) {
         Tenant tenant = entry.tenant();
         return CompletableFuture.completedStage(tenant)
@@ -116,39 +116,41 @@ public final class TenantSweep implements Duties.Duty {
                                     GatewayException.plainText(fault));
                             return null;
                         })
-                .thenCompose(
-                        done -> groups.inTurn(group -> remove(group, tenant).thenCompose(none -> afterGroup(group))))
+                .thenCompose(done -> partitions.inTurn(
+                        partition -> remove(partition, tenant).thenCompose(none -> afterPartition(partition))))
                 .thenCompose(done -> tenants.replace(tenant, entry, null));
     }
 
     /** Only the root refuses a deleted tenant. For the others, each gateway must know of the deletion, or admit no client. */
-    private CompletionStage<GroupClient> afterGroup(GroupClient group) {
-        return group.number() == Homes.ROOT && groups.size() > 1
-                ? group.meta().host().delay(AccessFeed.CONFIRMED_FOR).thenApply(over -> group)
-                : CompletableFuture.completedStage(group);
+    private CompletionStage<PartitionClient> afterPartition(PartitionClient partition) {
+        return partition.number() == Homes.ROOT && partitions.size() > 1
+                ? partition.meta().host().delay(AccessFeed.CONFIRMED_FOR).thenApply(over -> partition)
+                : CompletableFuture.completedStage(partition);
     }
 
-    private CompletionStage<Void> remove(GroupClient group, Tenant tenant) {
+    private CompletionStage<Void> remove(PartitionClient partition, Tenant tenant) {
         CompletableFuture<Void> removed = new CompletableFuture<>();
-        removePage(group, tenant, Result.Remaining.ALL, removed);
+        removePage(partition, tenant, Result.Remaining.ALL, removed);
         return removed;
     }
 
-    private void removePage(GroupClient group, Tenant tenant, Result.Remaining from, CompletableFuture<Void> removed) {
+    private void removePage(
+            PartitionClient partition, Tenant tenant, Result.Remaining from, CompletableFuture<Void> removed) {
         BooleanSupplier holds = sure;
         if (holds == null || !holds.getAsBoolean()) {
             removed.completeExceptionally(
                     new GatewayException(GatewayException.Category.RETRY, "the duty may have moved"));
             return;
         }
-        CompletionStage<Outcome> unused = group.meta()
+        CompletionStage<Outcome> unused = partition
+                .meta()
                 .done(new Command.RemoveTenant(node, tenant, from))
                 .whenCompleteAsync(
                         (outcome, fault) -> {
                             if (fault != null) {
                                 removed.completeExceptionally(fault);
                             } else if (outcome.result() instanceof Result.Remaining next) {
-                                removePage(group, tenant, next, removed);
+                                removePage(partition, tenant, next, removed);
                             } else {
                                 removed.complete(null);
                             }

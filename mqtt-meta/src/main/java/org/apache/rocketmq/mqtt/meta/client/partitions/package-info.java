@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Sessions and the other ports over several Raft groups, and the moves of data between the groups. */
+/** Sessions and the other ports over several partitions, and the moves of data between the partitions. */
 @NullMarked
 package org.apache.rocketmq.mqtt.meta.client.partitions;
 

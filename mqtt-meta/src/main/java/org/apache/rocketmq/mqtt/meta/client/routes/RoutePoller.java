@@ -47,7 +47,7 @@ public final class RoutePoller implements AutoCloseable {
     private final Host host;
     private final Transport transport;
     private final RouteReplica replica;
-    private final NodeLease.InGroup lease;
+    private final NodeLease.InPartition lease;
     private final Consumer<ClusterState> nodes;
     private final Runnable hasWills;
     private final Consumer<Throwable> failure;
@@ -84,7 +84,7 @@ public final class RoutePoller implements AutoCloseable {
     public RoutePoller(
             Transport transport,
             RouteReplica replica,
-            NodeLease.InGroup lease,
+            NodeLease.InPartition lease,
             Consumer<ClusterState> nodes,
             Runnable hasWills,
             Consumer<Throwable> failure,

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's copy of the routes. It <em>lists</em> those of groups without a summary, and its own clients. A listed filter
+ * This node's copy of the routes. It <em>lists</em> those of branches without a summary, and its own clients. A listed filter
  * or client takes about a hundred bytes while it is connected, and otherwise little more than its text. Of the other routes
  * it has the shapes and a cache, and assumes that an unknown one exists. See ADR 043.
  *
@@ -38,7 +38,7 @@ public final class RouteReplica {
 
     private static final Logger LOG = LoggerFactory.getLogger(RouteReplica.class);
 
-    /** The most listed routes of a group, and the size of the cache beside one entry for each route of this node. */
+    /** The most listed routes of a branch, and the size of the cache beside one entry for each route of this node. */
     private static final int MOST_ROUTES = 20_000;
 
     private final String self;
@@ -56,7 +56,7 @@ public final class RouteReplica {
 
     // guarded by this
     private final List<RouteListener> listeners = new ArrayList<>();
-    private final CrowdedGroups crowded;
+    private final CrowdedBranches crowded;
     private @Nullable Unconfirmed unconfirmed;
     private Predicate<String> mayServeClients = node -> false;
 
@@ -90,7 +90,7 @@ public final class RouteReplica {
         self = node;
         filters = new RouteOwners(Kind.FILTER, node, hash);
         clients = new RouteOwners(Kind.PEER, node, hash);
-        crowded = new CrowdedGroups(hash);
+        crowded = new CrowdedBranches(hash);
         assumed = meters.counter("mqtt_meta_routes_assumed");
     }
 
@@ -109,7 +109,7 @@ public final class RouteReplica {
     }
 
     /**
-     * At the moment in which a group gets its summary, a filter can be found twice.
+     * At the moment in which a branch gets its summary, a filter can be found twice.
      *
      * @return false if it has stopped at filters that it may not assume
      */
@@ -252,8 +252,8 @@ public final class RouteReplica {
         }
     }
 
-    /** A group of which too many routes are listed; null if there is none. */
-    public synchronized @Nullable String crowdedGroup() {
+    /** A branch of which too many routes are listed; null if there is none. */
+    public synchronized @Nullable String crowdedBranch() {
         return crowded.first(summaries::has);
     }
 

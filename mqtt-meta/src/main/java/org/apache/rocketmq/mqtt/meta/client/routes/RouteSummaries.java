@@ -16,20 +16,20 @@ import org.apache.rocketmq.mqtt.meta.command.RouteRow.Kind;
 import org.apache.rocketmq.mqtt.meta.command.RouteShapes;
 
 /**
- * The {@linkplain RouteShapes groups} of routes that have a summary, and the shapes of their filters. One thread writes;
+ * The {@linkplain RouteShapes branches} of routes that have a summary, and the shapes of their filters. One thread writes;
  * any thread may read without waiting.
  */
 final class RouteSummaries {
 
     private static final int LONGEST_FILTER_BYTES = 65_535;
 
-    private final Set<String> groups = ConcurrentHashMap.newKeySet();
+    private final Set<String> branches = ConcurrentHashMap.newKeySet();
     private final Set<String> shapes = ConcurrentHashMap.newKeySet();
     private final FilterIndex index = new FilterIndex();
 
     /** Applies a summary or a shape, and returns whether that changed anything. */
     boolean set(RouteRow row) {
-        Set<String> keys = row.kind() == Kind.SUMMARY ? groups : shapes;
+        Set<String> keys = row.kind() == Kind.SUMMARY ? branches : shapes;
         boolean isChanged = row.isPresent() ? keys.add(row.key()) : keys.remove(row.key());
         if (isChanged && row.kind() == Kind.SHAPE) {
             TopicFilter shape = new TopicFilter(row.key());
@@ -49,28 +49,28 @@ final class RouteSummaries {
     /** The removal of each summary and shape. */
     Set<RouteRow> removals() {
         Set<RouteRow> rows = new LinkedHashSet<>();
-        groups.forEach(group -> rows.add(new RouteRow(Kind.SUMMARY, group, RouteRow.STORED, false)));
+        branches.forEach(branch -> rows.add(new RouteRow(Kind.SUMMARY, branch, RouteRow.STORED, false)));
         shapes.forEach(shape -> rows.add(new RouteRow(Kind.SHAPE, shape, RouteRow.STORED, false)));
         return rows;
     }
 
     boolean isEmpty() {
-        return groups.isEmpty();
+        return branches.isEmpty();
     }
 
-    boolean has(String group) {
-        return groups.contains(group);
+    boolean has(String branch) {
+        return branches.contains(branch);
     }
 
-    /** Whether a filter or client belongs to a group with a summary. */
+    /** Whether a filter or client belongs to a branch with a summary. */
     boolean covers(Kind kind, String key) {
-        String group = groups.isEmpty() ? null : RouteShapes.groupOf(kind, key);
-        return group != null && groups.contains(group);
+        String branch = branches.isEmpty() ? null : RouteShapes.branchOf(kind, key);
+        return branch != null && branches.contains(branch);
     }
 
     /** Whether the filters below the first level of a topic have a summary. */
     boolean covers(TopicName topic) {
-        return !groups.isEmpty() && groups.contains(RouteShapes.groupOf(topic));
+        return !branches.isEmpty() && branches.contains(RouteShapes.branchOf(topic));
     }
 
     boolean hasShapeOf(String filter) {

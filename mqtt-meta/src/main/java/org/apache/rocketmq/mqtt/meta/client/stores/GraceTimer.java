@@ -9,12 +9,12 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the grace times of routes in groups, up to a twentieth late, so that their removals share log entries. Guarded by
+ * Ends the grace times of routes in batches, up to a twentieth late, so that their removals share log entries. Guarded by
  * this; tasks run on the scheduler's thread.
  */
 final class GraceTimer {
 
-    private static final int GROUPS_PER_GRACE = 20;
+    private static final int BATCHES_PER_GRACE = 20;
 
     private final long graceMillis;
     private final Scheduler scheduler;
@@ -36,16 +36,16 @@ final class GraceTimer {
             open.add(task);
             return;
         }
-        long openMillis = graceMillis / GROUPS_PER_GRACE;
-        List<Runnable> group = new ArrayList<>(List.of(task));
-        open = group;
+        long openMillis = graceMillis / BATCHES_PER_GRACE;
+        List<Runnable> batch = new ArrayList<>(List.of(task));
+        open = batch;
         closesAtNanos = now + TimeUnit.MILLISECONDS.toNanos(openMillis);
-        scheduler.after(openMillis + graceMillis, () -> take(group).forEach(Runnable::run));
+        scheduler.after(openMillis + graceMillis, () -> take(batch).forEach(Runnable::run));
     }
 
-    private synchronized List<Runnable> take(List<Runnable> group) {
-        List<Runnable> tasks = List.copyOf(group);
-        group.clear();
+    private synchronized List<Runnable> take(List<Runnable> batch) {
+        List<Runnable> tasks = List.copyOf(batch);
+        batch.clear();
         return tasks;
     }
 }

@@ -33,7 +33,7 @@ public record MetaQuotas(MetaOperations meta, MetaNodes nodes) implements Quotas
                 || (client != null
                         && client.value().contains(Tenant.MARK)
                         && meta.members().hasFormat4()
-                        && nodes.commonGroups() == 1);
+                        && nodes.commonPartitions() == 1);
     }
 
     @Override

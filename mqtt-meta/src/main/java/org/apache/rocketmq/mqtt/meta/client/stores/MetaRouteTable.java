@@ -101,7 +101,9 @@ public final class MetaRouteTable implements RouteTable, RouteCopy {
         this.nodes = nodes;
         RouteQuestions questions = new RouteQuestions(meta, replica, nodes, this::ownFilters);
         this.catchUp = new RouteCatchUp(
-                () -> lease.isSure() ? questions.askAll() : questions.askAll().thenCompose(done -> requireAllGroups()),
+                () -> lease.isSure()
+                        ? questions.askAll()
+                        : questions.askAll().thenCompose(done -> requireAllPartitions()),
                 meta::isClosed,
                 scheduler);
         this.sender = new RouteSender(meta, nodes.self());
@@ -112,10 +114,10 @@ public final class MetaRouteTable implements RouteTable, RouteCopy {
         replica.onChanges(questions::summarizeIfCrowded, catchUp::request);
     }
 
-    /** The cluster can begin to use further groups while this node has no lease. It lacks their routes until its restart. */
-    private CompletionStage<Void> requireAllGroups() {
+    /** The cluster can begin to use further partitions while this node has no lease. It lacks their routes until its restart. */
+    private CompletionStage<Void> requireAllPartitions() {
         return askAboutRun(nodes.self(), NO_RUN).thenAccept(delta -> {
-            if (groupsIn(delta) > lease.groups()) {
+            if (partitionsIn(delta) > lease.partitions()) {
                 throw new GatewayException(Category.RETRY, "the cluster uses more metaGroups than this gateway");
             }
         });
@@ -126,8 +128,8 @@ public final class MetaRouteTable implements RouteTable, RouteCopy {
         return meta.askAboutRun(node, run, ClusterState.UNKNOWN.revision());
     }
 
-    public static int groupsIn(RouteDelta delta) {
-        return Homes.groupsIn(Objects.requireNonNull(delta.clusterState()).features());
+    public static int partitionsIn(RouteDelta delta) {
+        return Homes.partitionsIn(Objects.requireNonNull(delta.clusterState()).features());
     }
 
     private int ownFilters() {

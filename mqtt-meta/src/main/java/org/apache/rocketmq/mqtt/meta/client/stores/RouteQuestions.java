@@ -77,19 +77,19 @@ final class RouteQuestions {
 
     /** Waits for a ready gateway: the first one counts the light queues of earlier releases by their filters. */
     void summarizeIfCrowded() {
-        String group = replica.crowdedGroup();
-        if (group != null && nodes.isAnyReady() && isSummarizing.compareAndSet(false, true)) {
-            summarize(group);
+        String branch = replica.crowdedBranch();
+        if (branch != null && nodes.isAnyReady() && isSummarizing.compareAndSet(false, true)) {
+            summarize(branch);
         }
     }
 
-    private void summarize(String group) {
-        CompletionStage<Outcome> unused = meta.done(new Command.SummarizeRoutes(group))
+    private void summarize(String branch) {
+        CompletionStage<Outcome> unused = meta.done(new Command.SummarizeRoutes(branch))
                 .whenComplete((outcome, fault) -> {
                     if (outcome != null && outcome.result() instanceof Result.StillEnding) {
-                        summarize(group);
+                        summarize(branch);
                     } else {
-                        LOG.debug("summary of routes has ended group={}", group, fault);
+                        LOG.debug("summary of routes has ended group={}", branch, fault);
                         isSummarizing.set(false);
                     }
                 });

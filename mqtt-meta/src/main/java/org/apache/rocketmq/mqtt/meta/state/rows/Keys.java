@@ -39,7 +39,7 @@ public final class Keys {
     /** The single key of the next topic that lacks its key {@link #BY_MAX_AGE}. */
     public static final byte[] MAX_AGE_PROGRESS = {18};
 
-    /** In {@code Table.MIXED}: for each group, the key of {@code Table.ROUTES} at which its summary continues. */
+    /** In {@code Table.MIXED}: for each branch, the key of {@code Table.ROUTES} at which its summary continues. */
     public static final byte[] SUMMARY_PROGRESS = {24};
 
     /** In {@code Table.MIXED}, by client: the tokens of {@code HomeRows}, and the {@code ForeignClaims}. */
@@ -124,9 +124,9 @@ public final class Keys {
         return join(owner(node), new byte[] {(byte) RouteRow.Kind.FILTER.tag()});
     }
 
-    /** The common prefix of the keys of an owner's routes in a {@linkplain RouteShapes group}. */
-    public static byte[] group(String owner, String group) {
-        return group.equals(RouteShapes.CLIENTS) ? clientsOf(owner) : join(filtersOf(owner), of(group + "/"));
+    /** The common prefix of the keys of an owner's routes in a {@linkplain RouteShapes branch}. */
+    public static byte[] branch(String owner, String branch) {
+        return branch.equals(RouteShapes.CLIENTS) ? clientsOf(owner) : join(filtersOf(owner), of(branch + "/"));
     }
 
     /** A key after all that continue a prefix with a text, because UTF-8 never has this byte. */

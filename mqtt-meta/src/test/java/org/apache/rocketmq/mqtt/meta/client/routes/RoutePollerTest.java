@@ -64,7 +64,7 @@ final class RoutePollerTest {
                 RoutePoller poller = new RoutePoller(
                         transport,
                         replica,
-                        lease.inGroup(0),
+                        lease.inPartition(0),
                         new MetaNodes("n", lease, duties)::changed,
                         () -> {},
                         fault -> {},

@@ -134,18 +134,18 @@ final class RouteReplicaTest {
     }
 
     @Test
-    void asksForASummaryOfACrowdedGroupAndThenDropsItsRoutes() {
+    void asksForASummaryOfACrowdedBranchAndThenDropsItsRoutes() {
         replica.limit(2);
         snapshot(filter("dev/1", "n2"), filter("dev/2", RouteRow.STORED), filter("+/1", "n2"));
-        assertThat(replica.crowdedGroup()).isNull();
+        assertThat(replica.crowdedBranch()).isNull();
         changes(filter("dev/3", "self"));
-        assertThat(replica.crowdedGroup()).isEqualTo("dev");
+        assertThat(replica.crowdedBranch()).isEqualTo("dev");
         replica.listen(new RecordingListener());
         events.clear();
 
         changes(shape("dev/3"), summary("dev"));
 
-        assertThat(replica.crowdedGroup()).isNull();
+        assertThat(replica.crowdedBranch()).isNull();
         assertThat(events).startsWith("+dev/0").containsExactlyInAnyOrder("+dev/0", "-dev/1", "-dev/2", "-dev/3");
         assertThat(matches("dev/1")).extracting(TopicFilter::value).containsExactlyInAnyOrder("dev/1", "+/1");
     }
@@ -275,7 +275,7 @@ final class RouteReplicaTest {
     }
 
     @Test
-    void listsAGroupAgainIfRestoredMetadataHasNoSummary() {
+    void listsABranchAgainIfRestoredMetadataHasNoSummary() {
         snapshot(shape("dev/1"), summary("dev"));
 
         snapshot(filter("dev/1", "n2"));
@@ -288,8 +288,8 @@ final class RouteReplicaTest {
         return new RouteRow(Kind.SHAPE, RouteShapes.of(filter), RouteRow.STORED, true);
     }
 
-    private static RouteRow summary(String group) {
-        return new RouteRow(Kind.SUMMARY, group, RouteRow.STORED, true);
+    private static RouteRow summary(String branch) {
+        return new RouteRow(Kind.SUMMARY, branch, RouteRow.STORED, true);
     }
 
     private void snapshot(RouteRow... rows) {

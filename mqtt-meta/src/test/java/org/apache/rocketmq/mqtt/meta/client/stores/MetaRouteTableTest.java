@@ -62,7 +62,7 @@ final class MetaRouteTableTest {
     private MetaOperations operations() {
 
         RoutePoller poller = new RoutePoller(
-                log, replica, lease.inGroup(0), nodes::changed, () -> {}, fault -> {}, scheduler, Host.system());
+                log, replica, lease.inPartition(0), nodes::changed, () -> {}, fault -> {}, scheduler, Host.system());
         return new MetaOperations(
                 client,
                 new EarlierMembers(nodes),

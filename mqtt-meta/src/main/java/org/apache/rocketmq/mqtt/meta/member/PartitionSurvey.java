@@ -16,40 +16,42 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
-import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient.GroupInfo;
+import org.apache.rocketmq.mqtt.meta.member.PartitionAdminClient.PartitionInfo;
 import org.jspecify.annotations.Nullable;
 
-/** Asks all members of a group how they are, for a node that starts or stops. Blocks for seconds; safe for any thread. */
-public final class GroupSurvey {
+/** Asks all members of a partition how they are, for a node that starts or stops. Blocks for seconds; safe for any thread. */
+public final class PartitionSurvey {
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final Duration REST_PATIENCE = Duration.ofSeconds(2);
 
     private final List<String> addresses;
-    private final GroupAdminClient groupAdmin;
+    private final PartitionAdminClient partitionAdmin;
 
     /** @param tls null for connections without TLS */
-    public GroupSurvey(List<String> addresses, @Nullable TlsFiles tls, Host host) {
+    public PartitionSurvey(List<String> addresses, @Nullable TlsFiles tls, Host host) {
         this.addresses = List.copyOf(addresses);
-        this.groupAdmin = new GroupAdminClient(RaftSetup.tls(tls == null ? null : TlsIdentity.of(tls)), PATIENCE, host);
+        this.partitionAdmin =
+                new PartitionAdminClient(RaftSetup.tls(tls == null ? null : TlsIdentity.of(tls)), PATIENCE, host);
     }
 
     /**
      * @param silent the addresses without an answer
-     * @param groups the answers of the members that belong to a group, by their address
+     * @param partitions the answers of the members that belong to a partition, by their address
      */
-    public record Result(List<String> silent, Map<String, GroupInfo> groups) {
+    public record Result(List<String> silent, Map<String, PartitionInfo> partitions) {
 
         /** Whether a member leads, or knows one that does. */
         public boolean hasLeader() {
-            return groups.values().stream().anyMatch(group -> !group.leader().isEmpty());
+            return partitions.values().stream()
+                    .anyMatch(partition -> !partition.leader().isEmpty());
         }
 
         /** Whether no change can be stored until a further member starts. */
         public boolean lacksMajority() {
             return !hasLeader()
-                    && groups.values().stream()
-                            .map(GroupInfo::members)
+                    && partitions.values().stream()
+                            .map(PartitionInfo::members)
                             .allMatch(members -> 2
                                             * members.stream()
                                                     .filter(member -> !silent.contains(member))
@@ -57,12 +59,12 @@ public final class GroupSurvey {
                                     <= members.size());
         }
 
-        /** The addresses that answer, by their group. More than one group is a mistake of an operator. */
-        public Collection<List<String>> byGroup() {
-            return groups.keySet().stream()
+        /** The addresses that answer, by their partition. More than one partition is a mistake of an operator. */
+        public Collection<List<String>> byPartition() {
+            return partitions.keySet().stream()
                     .sorted()
                     .collect(Collectors.groupingBy(address ->
-                            Objects.requireNonNull(groups.get(address)).id()))
+                            Objects.requireNonNull(partitions.get(address)).id()))
                     .values();
         }
     }
@@ -74,21 +76,21 @@ public final class GroupSurvey {
     }
 
     public Result run() {
-        Map<String, Optional<GroupInfo>> answers = groupAdmin.askAll(addresses, REST_PATIENCE);
+        Map<String, Optional<PartitionInfo>> answers = partitionAdmin.askAll(addresses, REST_PATIENCE);
         return new Result(
                 addresses.stream()
                         .filter(address -> !answers.containsKey(address))
                         .toList(),
-                GroupAdminClient.present(answers));
+                PartitionAdminClient.present(answers));
     }
 
     /** The features that all voting members of a result can apply. @throws IOException if one does not answer */
     public Features commonFeatures(Result result) throws IOException {
         Set<Feature> common = EnumSet.allOf(Feature.class);
-        for (Map.Entry<String, GroupInfo> each : result.groups().entrySet()) {
+        for (Map.Entry<String, PartitionInfo> each : result.partitions().entrySet()) {
             if (each.getValue().members().contains(each.getKey())) {
                 common.retainAll(MemberFeatures.of(
-                        groupAdmin.query(each.getKey(), each.getValue().id(), MemberFeatures.QUERY)));
+                        partitionAdmin.query(each.getKey(), each.getValue().id(), MemberFeatures.QUERY)));
             }
         }
         return Features.of(common);

@@ -16,21 +16,21 @@ import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
  * @param tls empty: no TLS, or that of {@code clusterSecret} if there are nodes
  * @param nodes empty for separate members
  */
-public record GroupSettings(List<String> members, Optional<TlsFiles> tls, Optional<NodeList> nodes) {
+public record PartitionSettings(List<String> members, Optional<TlsFiles> tls, Optional<NodeList> nodes) {
 
     /** @throws ConfigurationException with all faults */
-    public static GroupSettings load(Path directory, Path home, Map<String, String> environment) {
+    public static PartitionSettings load(Path directory, Path home, Map<String, String> environment) {
         Validation checked = new Validation(directory, home, environment);
         Optional<TlsFiles> tls = ClusterTls.ofMetadata(checked).used();
         Set<String> members = new LinkedHashSet<>();
         Optional<NodeList> nodes = NodeList.of(checked);
         checked.find(MetaKeys.SELF).filter(self -> nodes.isEmpty()).ifPresent(members::add);
-        members.addAll(checked.get(MetaKeys.GROUP));
+        members.addAll(checked.get(MetaKeys.MEMBERS_ADDRESS));
         members.addAll(ClusterSettings.members(checked));
         if (members.isEmpty()) {
             checked.missing(MetaKeys.SELF, "host:port of a member");
         }
         checked.finish();
-        return new GroupSettings(List.copyOf(members), tls, nodes);
+        return new PartitionSettings(List.copyOf(members), tls, nodes);
     }
 }

@@ -33,21 +33,21 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps each retained message in the {@linkplain Homes home} of its topic. Until the groups are settled, a write first moves
+ * Keeps each retained message in the {@linkplain Homes home} of its topic. Until the partitions are settled, a write first moves
  * the present message there, and a read asks the earlier homes too. See ADR 046. Safe for any thread.
  */
-public final class RetainedOfGroups implements RetainedStore, RetainedOrder.Store {
+public final class RetainedOfPartitions implements RetainedStore, RetainedOrder.Store {
 
     private static final Comparator<TopicName> ORDER =
             Comparator.comparing(topic -> topic.value().getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
 
-    private final Groups groups;
-    private final GroupsInUse inUse;
+    private final Partitions partitions;
+    private final PartitionsInUse inUse;
     private final Meters.Counter moved;
     private final InOrder<TopicName> writes = new InOrder<>();
 
-    public RetainedOfGroups(Groups groups, GroupsInUse inUse, Meters meters) {
-        this.groups = groups;
+    public RetainedOfPartitions(Partitions partitions, PartitionsInUse inUse, Meters meters) {
+        this.partitions = partitions;
         this.inUse = inUse;
         this.moved = meters.counter("mqtt_meta_moved", "kind", "retained");
     }
@@ -59,7 +59,7 @@ public final class RetainedOfGroups implements RetainedStore, RetainedOrder.Stor
 
     @Override
     public int sequenceOf(TopicName topic) {
-        return inUse.isSettled() ? Homes.of(topic, groups.size()) : topic.hashCode() >>> 1;
+        return inUse.isSettled() ? Homes.of(topic, partitions.size()) : topic.hashCode() >>> 1;
     }
 
     @Override
@@ -68,7 +68,8 @@ public final class RetainedOfGroups implements RetainedStore, RetainedOrder.Stor
         return inUse.isSettled()
                 ? writes.afterOthers(
                         topic,
-                        () -> groups.get(Homes.of(topic, groups.size()))
+                        () -> partitions
+                                .get(Homes.of(topic, partitions.size()))
                                 .retained()
                                 .put(message, origin, precedence))
                 : writes.run(topic, () -> moveAndPut(message, origin, precedence));
@@ -84,7 +85,7 @@ public final class RetainedOfGroups implements RetainedStore, RetainedOrder.Stor
                     .thenApply(next -> null);
         }
         return arrived.thenCompose(done ->
-                        groups.get(homes.get(homes.size() - 1)).retained().send(message, origin, precedence))
+                        partitions.get(homes.get(homes.size() - 1)).retained().send(message, origin, precedence))
                 .thenCompose(result -> result instanceof Result.Elsewhere elsewhere
                         ? inUse.use(elsewhere.groups()).thenCompose(known -> moveAndPut(message, origin, precedence))
                         : CompletableFuture.completedStage(MetaRetainedStore.putOf(result)));
@@ -93,11 +94,11 @@ public final class RetainedOfGroups implements RetainedStore, RetainedOrder.Stor
     /**
      * Moves the messages that a query finds in an earlier home.
      *
-     * @param count the number of groups in use
+     * @param count the number of partitions in use
      * @return where the next page begins
      */
     CompletionStage<Optional<String>> move(int earlier, Query query, int count) {
-        MetaOperations from = groups.get(earlier).meta();
+        MetaOperations from = partitions.get(earlier).meta();
         return from.ask(query)
                 .thenApply(Answer.LeavingPage.class::cast)
                 .thenCompose(page -> Stages.all(page.rows().stream()
@@ -108,7 +109,8 @@ public final class RetainedOfGroups implements RetainedStore, RetainedOrder.Stor
 
     private CompletionStage<Void> move(int earlier, LeavingRetained row, int count) {
         TopicName topic = row.message().topic();
-        return groups.get(Homes.of(topic, count))
+        return partitions
+                .get(Homes.of(topic, count))
                 .meta()
                 .done(new Command.CopyRetained(row), Category.RETRY)
                 .thenCompose(outcome -> {
@@ -119,7 +121,8 @@ public final class RetainedOfGroups implements RetainedStore, RetainedOrder.Stor
                                         known -> move(earlier, new Query.FindLeavingRetained(topic), inUse.count()))
                                 .thenApply(next -> null);
                     }
-                    return groups.get(earlier)
+                    return partitions
+                            .get(earlier)
                             .meta()
                             .done(new Command.DropRetained(topic, (Result.Copied) outcome.result()), Category.RETRY)
                             .thenRun(moved::increment);
@@ -133,21 +136,24 @@ public final class RetainedOfGroups implements RetainedStore, RetainedOrder.Stor
 
     @Override
     public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
-        List<Integer> homes = Homes.upTo(filter.value(), groups.size());
+        List<Integer> homes = Homes.upTo(filter.value(), partitions.size());
         boolean isSettled = inUse.isSettled();
         if (homes.size() == 1 || (isSettled && !homes.isEmpty())) {
-            return groups.get(homes.get(homes.size() - 1)).retained().find(filter, after, maxBytes, asOf);
+            return partitions.get(homes.get(homes.size() - 1)).retained().find(filter, after, maxBytes, asOf);
         }
-        List<GroupClient> asked =
-                homes.isEmpty() ? groups.all() : homes.stream().map(groups::get).toList();
-        Function<GroupClient, CompletionStage<Page>> read =
-                group -> group.retained().find(filter, after, Math.max(1, maxBytes / asked.size()), asOf);
+        List<PartitionClient> asked = homes.isEmpty()
+                ? partitions.all()
+                : homes.stream().map(partitions::get).toList();
+        Function<PartitionClient, CompletionStage<Page>> read =
+                partition -> partition.retained().find(filter, after, Math.max(1, maxBytes / asked.size()), asOf);
         return inUse.level(1)
-                .thenCompose(revision -> (isSettled ? new Groups(asked).inEach(read) : new Groups(asked).inTurn(read))
+                .thenCompose(revision -> (isSettled
+                                ? new Partitions(asked).inEach(read)
+                                : new Partitions(asked).inTurn(read))
                         .thenApply(pages -> merge(pages, revision)));
     }
 
-    /** Joins pages as far as all are complete. If a message is on its way, the later group has the newer one. */
+    /** Joins pages as far as all are complete. If a message is on its way, the later partition has the newer one. */
     private static Page merge(List<Page> pages, long revision) {
         NavigableMap<TopicName, Message> found = new TreeMap<>(ORDER);
         pages.forEach(page -> page.messages().forEach(message -> found.put(message.topic(), message)));

@@ -23,24 +23,24 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.meta.client.stores.MetaRouteTable;
 
 /**
- * The routes of all groups as one table. A route exists if any group has it. Reads go through the groups in ascending order,
+ * The routes of all partitions as one table. A route exists if any partition has it. Reads go through the partitions in ascending order,
  * as sessions do, so they cannot miss the route of one that moves. Safe for any thread.
  */
-public final class RoutesOfGroups implements RouteTable, RouteCopy, SessionRoutes {
+public final class RoutesOfPartitions implements RouteTable, RouteCopy, SessionRoutes {
 
-    private final Groups groups;
+    private final Partitions partitions;
     private final MetaRouteTable root;
     private final List<MetaRouteTable> tables;
 
-    public RoutesOfGroups(Groups groups) {
-        this.groups = groups;
-        this.root = groups.root().routes();
-        this.tables = groups.all().stream().map(GroupClient::routes).toList();
+    public RoutesOfPartitions(Partitions partitions) {
+        this.partitions = partitions;
+        this.root = partitions.root().routes();
+        this.tables = partitions.all().stream().map(PartitionClient::routes).toList();
     }
 
     @Override
     public RouteTable of(Claim claim) {
-        return groups.of(claim).routes();
+        return partitions.of(claim).routes();
     }
 
     @Override
@@ -164,11 +164,12 @@ public final class RoutesOfGroups implements RouteTable, RouteCopy, SessionRoute
 
     /** A move does not wait for a node without a lease. Such a node gets the new routes after it has seen the old ones go. */
     private CompletionStage<Boolean> inOrderIfBehind(Function<MetaRouteTable, CompletionStage<Boolean>> update) {
-        Function<GroupClient, CompletionStage<Boolean>> ofGroup = group -> update.apply(group.routes());
+        Function<PartitionClient, CompletionStage<Boolean>> ofPartition = partition -> update.apply(partition.routes());
         boolean isBehind = !hasAllFilters();
-        return groups.inEach(ofGroup) // first, so that silent groups share one wait
+        return partitions
+                .inEach(ofPartition) // first, so that silent partitions share one wait
                 .thenCompose(all -> isBehind && !all.contains(false)
-                        ? groups.inTurn(ofGroup)
+                        ? partitions.inTurn(ofPartition)
                         : CompletableFuture.completedStage(all))
                 .thenApply(all -> !all.contains(false));
     }
@@ -185,7 +186,7 @@ public final class RoutesOfGroups implements RouteTable, RouteCopy, SessionRoute
 
     @Override
     public boolean hasAllFilters() {
-        return root.hasAllFilters(); // the lease covers all groups
+        return root.hasAllFilters(); // the lease covers all partitions
     }
 
     @Override
@@ -193,14 +194,16 @@ public final class RoutesOfGroups implements RouteTable, RouteCopy, SessionRoute
         return root.run();
     }
 
-    /** Asks only the groups in use, because the node need not have joined others. */
+    /** Asks only the partitions in use, because the node need not have joined others. */
     @Override
     public CompletionStage<Boolean> hasEnded(String node, long run) {
         return root.askAboutRun(node, run)
                 .thenCompose(ofRoot -> !ofRoot.isJoined()
                         ? CompletableFuture.completedStage(true)
-                        : new Groups(groups.all().subList(1, Math.min(groups.size(), MetaRouteTable.groupsIn(ofRoot))))
-                                .inEach(group -> group.routes().hasEnded(node, run))
+                        : new Partitions(partitions
+                                        .all()
+                                        .subList(1, Math.min(partitions.size(), MetaRouteTable.partitionsIn(ofRoot))))
+                                .inEach(partition -> partition.routes().hasEnded(node, run))
                                 .thenApply(all -> all.contains(true)));
     }
 
@@ -215,7 +218,7 @@ public final class RoutesOfGroups implements RouteTable, RouteCopy, SessionRoute
         tables.forEach(table -> table.listen(joined));
     }
 
-    /** Reports a filter when the first group adds it, and when the last removes it. */
+    /** Reports a filter when the first partition adds it, and when the last removes it. */
     private static final class JoinedListener implements RouteListener {
         private final RouteListener listener;
         private final Map<TopicFilter, Integer> counts = new HashMap<>();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Stops messages that would return to their bridge, by a user property with its client ID. Only these get it: messages that
  * it relays, and those that a server without No Local would send back. Event loop only.
  */
-final class BridgeMarks {
+final class LoopGuard {
     private static final String NAME = "mqttBridge";
 
     private final Bridge bridge;
@@ -25,7 +25,7 @@ final class BridgeMarks {
     /** A server that ignores No Local returns each message, so one of them is enough to suspect it. */
     private @Nullable Message sample;
 
-    BridgeMarks(Bridge bridge) {
+    LoopGuard(Bridge bridge) {
         this.bridge = bridge;
         this.own = ownOf(bridge);
     }

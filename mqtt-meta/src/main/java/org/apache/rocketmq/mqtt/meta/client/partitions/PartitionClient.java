@@ -9,8 +9,8 @@ import org.apache.rocketmq.mqtt.meta.client.stores.MetaRetainedStore;
 import org.apache.rocketmq.mqtt.meta.client.stores.MetaRouteTable;
 import org.apache.rocketmq.mqtt.meta.client.stores.MetaWillStore;
 
-/** What this node has of one Raft group of the metadata. */
-public record GroupClient(
+/** What this node has of one partition of the metadata. */
+public record PartitionClient(
         int number,
         Transport transport,
         RouteReplica replica,

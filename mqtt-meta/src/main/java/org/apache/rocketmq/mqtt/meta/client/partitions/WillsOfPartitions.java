@@ -7,14 +7,15 @@ import org.apache.rocketmq.mqtt.common.internal.port.Wills;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 
-/** Passes each call to the wills of the group that has the claim. Safe for any thread. */
-public record WillsOfGroups(Groups groups) implements Wills {
+/** Passes each call to the wills of the partition that has the claim. Safe for any thread. */
+public record WillsOfPartitions(Partitions partitions) implements Wills {
 
     @Override
     public void listen(Consumer<DueWill> listener) {
         Object oneAtATime = new Object();
-        groups.all()
-                .forEach(group -> group.wills().listen(will -> {
+        partitions
+                .all()
+                .forEach(partition -> partition.wills().listen(will -> {
                     synchronized (oneAtATime) {
                         listener.accept(will);
                     }
@@ -23,46 +24,46 @@ public record WillsOfGroups(Groups groups) implements Wills {
 
     @Override
     public CompletionStage<Void> published(DueWill will) {
-        return groups.of(will.claim()).wills().published(will);
+        return partitions.of(will.claim()).wills().published(will);
     }
 
     @Override
     public boolean takeFirstAttempt(DueWill will) {
-        return groups.of(will.claim()).wills().takeFirstAttempt(will);
+        return partitions.of(will.claim()).wills().takeFirstAttempt(will);
     }
 
     @Override
     public boolean isFencing() {
-        return groups.root().wills().isFencing();
+        return partitions.root().wills().isFencing();
     }
 
     @Override
     public CompletionStage<Void> discard(Claim claim) {
-        return groups.of(claim).wills().discard(claim);
+        return partitions.of(claim).wills().discard(claim);
     }
 
     @Override
     public CompletionStage<Boolean> isDueHere(Claim claim) {
-        return groups.of(claim).wills().isDueHere(claim);
+        return partitions.of(claim).wills().isDueHere(claim);
     }
 
     @Override
     public CompletionStage<Void> offerToClientsNode(Claim ended) {
-        return groups.of(ended).wills().offerToClientsNode(ended);
+        return partitions.of(ended).wills().offerToClientsNode(ended);
     }
 
     @Override
     public CompletionStage<Void> whenNotDue(Claim ended) {
-        return groups.of(ended).wills().whenNotDue(ended);
+        return partitions.of(ended).wills().whenNotDue(ended);
     }
 
     @Override
     public CompletionStage<Void> discardDue(Claim ended) {
-        return groups.of(ended).wills().discardDue(ended);
+        return partitions.of(ended).wills().discardDue(ended);
     }
 
     @Override
     public CompletionStage<Boolean> isDueAfterTakeover(Claim ended) {
-        return groups.of(ended).wills().isDueAfterTakeover(ended);
+        return partitions.of(ended).wills().isDueAfterTakeover(ended);
     }
 }

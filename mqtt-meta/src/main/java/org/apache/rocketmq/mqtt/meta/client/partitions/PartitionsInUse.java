@@ -13,12 +13,12 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Knows how many groups the cluster uses, and tells the groups. Safe for any thread. */
-public final class GroupsInUse {
+/** Knows how many partitions the cluster uses, and tells the partitions. Safe for any thread. */
+public final class PartitionsInUse {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupsInUse.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionsInUse.class);
 
-    private final Groups groups;
+    private final Partitions partitions;
 
     private volatile int count = 1;
     private volatile boolean isSettled;
@@ -26,8 +26,8 @@ public final class GroupsInUse {
     private final AtomicInteger wanted = new AtomicInteger(1);
     private final SharedRequest<Long> rounds = new SharedRequest<>(() -> round(Math.max(wanted.get(), count), false));
 
-    public GroupsInUse(Groups groups) {
-        this.groups = groups;
+    public PartitionsInUse(Partitions partitions) {
+        this.partitions = partitions;
     }
 
     /** The number that each of them has confirmed. The cluster may use more by now. */
@@ -35,12 +35,12 @@ public final class GroupsInUse {
         return count;
     }
 
-    /** Whether the cluster uses all groups of this node, and each has its retained messages. */
+    /** Whether the cluster uses all partitions of this node, and each has its retained messages. */
     boolean isSettled() {
         return isSettled;
     }
 
-    /** The cluster uses so many groups. All must know that before anything moves, or two could become its home. */
+    /** The cluster uses so many partitions. All must know that before anything moves, or two could become its home. */
     CompletionStage<?> use(int atLeast) {
         return atLeast <= count ? CompletableFuture.completedStage(count) : level(atLeast);
     }
@@ -54,14 +54,14 @@ public final class GroupsInUse {
         return rounds.send();
     }
 
-    /** Has no effect if the cluster has got further groups. */
+    /** Has no effect if the cluster has got further partitions. */
     CompletionStage<?> settle(int number) {
         return round(number, true);
     }
 
-    /** Raises the epochs of all groups to the highest, so that those of a client or topic grow when it moves. */
+    /** Raises the epochs of all partitions to the highest, so that those of a client or topic grow when it moves. */
     private CompletionStage<Long> round(int number, boolean settles) {
-        if (number > groups.size()) {
+        if (number > partitions.size()) {
             return CompletableFuture.failedStage(
                     new GatewayException(Category.RETRY, "the cluster uses more metaGroups than this gateway"));
         }
@@ -82,15 +82,16 @@ public final class GroupsInUse {
             count = all.size();
             LOG.info("the metadata has further groups={}", count - 1);
         }
-        if (all.size() == groups.size() && all.stream().allMatch(Result.Divided::isSettled)) {
+        if (all.size() == partitions.size() && all.stream().allMatch(Result.Divided::isSettled)) {
             isSettled = true;
         }
     }
 
     private CompletionStage<List<Result.Divided>> divide(int number, boolean settles, long epoch) {
-        return new Groups(groups.all().subList(0, number))
-                .inEach(group -> group.meta()
-                        .done(new Command.Divide(group.number(), number, settles, epoch), Category.RETRY)
+        return new Partitions(partitions.all().subList(0, number))
+                .inEach(partition -> partition
+                        .meta()
+                        .done(new Command.Divide(partition.number(), number, settles, epoch), Category.RETRY)
                         .thenApply(outcome -> (Result.Divided) outcome.result()));
     }
 }

@@ -6,13 +6,13 @@ import java.util.List;
 
 /**
  * The keys for one task, all in one configuration file. The class that declares them adds each key while it is loaded,
- * so that a key is declared in one place. Nothing changes the group later.
+ * so that a key is declared in one place. Nothing changes the section later.
  *
  * @param keys in the order in which the sample file and docs/reference/configuration.md show them
  */
-record KeyGroup(ConfigFile file, String title, List<Key<?>> keys) {
+record KeySection(ConfigFile file, String title, List<Key<?>> keys) {
 
-    KeyGroup(ConfigFile file, String title) {
+    KeySection(ConfigFile file, String title) {
         this(file, title, new ArrayList<>());
     }
 

@@ -19,22 +19,22 @@ import org.apache.ratis.util.function.CheckedSupplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
-import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient.GroupInfo;
+import org.apache.rocketmq.mqtt.meta.member.PartitionAdminClient.PartitionInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a member without data into its group, on the thread {@code mqtt-meta-group-search}.
+ * Brings a member without data into its partition, on the thread {@code mqtt-meta-group-search}.
  *
- * <p>If the group still lists the address, the member has lost votes and entries that the others count on. So it has
+ * <p>If the partition still lists the address, the member has lost votes and entries that the others count on. So it has
  * the leader remove it, which needs a majority of the others and silence at that address. Only then does it receive
  * entries, as a new member without a vote, and has the leader add it. An operator adds a member that was not listed,
  * unless it belongs to a node whose {@code clusterNodes} name all present members.
  */
-final class GroupJoin implements Runnable {
+final class PartitionJoin implements Runnable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupJoin.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionJoin.class);
 
     private static final long MAX_PAUSE_MILLIS = 500;
 
@@ -45,9 +45,9 @@ final class GroupJoin implements Runnable {
     private final MetaSettings settings;
     private final Path directory;
     private final String self;
-    private final GroupFinder finder;
-    private final GroupAdminClient groupAdmin;
-    private final CheckedFunction<GroupFile, RaftServer.Division, IOException> open;
+    private final PartitionFinder finder;
+    private final PartitionAdminClient partitionAdmin;
+    private final CheckedFunction<PartitionFile, RaftServer.Division, IOException> open;
     private final Consumer<Throwable> failure;
 
     private @Nullable JoinFile file;
@@ -58,12 +58,12 @@ final class GroupJoin implements Runnable {
     /** Null when the member has joined. */
     private volatile @Nullable Supplier<String> obstacle;
 
-    /** @param open lets the Raft server of the member run a group */
-    GroupJoin(
+    /** @param open lets the Raft server of the member run a partition */
+    PartitionJoin(
             MetaSettings settings,
-            GroupFinder finder,
-            GroupAdminClient groupAdmin,
-            CheckedFunction<GroupFile, RaftServer.Division, IOException> open,
+            PartitionFinder finder,
+            PartitionAdminClient partitionAdmin,
+            CheckedFunction<PartitionFile, RaftServer.Division, IOException> open,
             Consumer<Throwable> failure,
             Host host) {
         this.host = host;
@@ -71,7 +71,7 @@ final class GroupJoin implements Runnable {
         this.directory = settings.directory();
         this.self = settings.self();
         this.finder = finder;
-        this.groupAdmin = groupAdmin;
+        this.partitionAdmin = partitionAdmin;
         this.open = open;
         this.failure = failure;
         this.file = finder.joining();
@@ -86,8 +86,8 @@ final class GroupJoin implements Runnable {
     @Override
     public void run() {
         try {
-            GroupFile group = repeat(this::findGroup);
-            RaftServer.Division division = open.apply(group);
+            PartitionFile partition = repeat(this::findPartition);
+            RaftServer.Division division = open.apply(partition);
             JoinFile joining = file;
             if (joining != null) {
                 obstacle = () -> describe(division, joining);
@@ -124,50 +124,54 @@ final class GroupJoin implements Runnable {
         }
     }
 
-    /** Returns a new group, or a running one that does not list this member. */
-    private Optional<GroupFile> findGroup() throws IOException {
-        Optional<GroupFile> found = finder.askOthers();
+    /** Returns a new partition, or a running one that does not list this member. */
+    private Optional<PartitionFile> findPartition() throws IOException {
+        Optional<PartitionFile> found = finder.askOthers();
         if (found.isEmpty()) {
             obstacle = () -> "no group yet: " + finder.obstacle();
             return found;
         }
-        GroupFile group = found.get();
-        if (!group.id().equals(logged)) {
-            LOG.info("member={} joins group={} first={}", self, group.id(), group.first());
-            logged = group.id();
+        PartitionFile partition = found.get();
+        if (!partition.id().equals(logged)) {
+            LOG.info("member={} joins group={} first={}", self, partition.id(), partition.first());
+            logged = partition.id();
         }
-        return !group.first().isEmpty() || leave(group.id()) ? found : Optional.empty();
+        return !partition.first().isEmpty() || leave(partition.id()) ? found : Optional.empty();
     }
 
     private boolean leave(RaftGroupId id) throws IOException {
-        Optional<GroupInfo> found = leader(id);
+        Optional<PartitionInfo> found = leader(id);
         if (found.isEmpty()) {
             obstacle = () -> "not a member yet: this member has no metadata and must not vote, and the others have no "
                     + "leader. Start them all; if only one has its metadata, run meta.sh members reset there";
             return false;
         }
-        GroupInfo group = found.get();
-        boolean isListed = group.members().contains(self);
-        if (isListed && group.heard().contains(self)) { // this process has no group yet, so the answers are not its own
+        PartitionInfo partition = found.get();
+        boolean isListed = partition.members().contains(self);
+        if (isListed
+                && partition
+                        .heard()
+                        .contains(self)) { // this process has no partition yet, so the answers are not its own
             obstacle = () -> "not a member yet: another process answers the leader as " + self
                     + " (expected: stop that one; or, on a copy of its host, another host name or selfAddress)";
             return false;
         }
         boolean addsItself = isListed
                 || (file != null && file.addsItself())
-                || (settings.isOfNode() && settings.members().containsAll(group.members()));
+                || (settings.isOfNode() && settings.members().containsAll(partition.members()));
         if (isListed) {
             LOG.warn("member={} has no metadata: it leaves the group, and joins as a new member", self);
-            save(new JoinFile(group.members(), true, JoinFile.NEVER));
+            save(new JoinFile(partition.members(), true, JoinFile.NEVER));
         }
-        List<String> others =
-                group.members().stream().filter(member -> !member.equals(self)).toList();
+        List<String> others = partition.members().stream()
+                .filter(member -> !member.equals(self))
+                .toList();
         long lastIndex;
         try {
-            change(group, others); // also if nothing changes, because it succeeds only after a committed change
-            lastIndex = groupAdmin
-                    .ask(group.leader())
-                    .orElseThrow(() -> new IOException(group.leader() + ": has no group any more"))
+            change(partition, others); // also if nothing changes, because it succeeds only after a committed change
+            lastIndex = partitionAdmin
+                    .ask(partition.leader())
+                    .orElseThrow(() -> new IOException(partition.leader() + ": has no group any more"))
                     .lastIndex();
         } catch (IOException e) {
             LOG.debug("member={} has not left yet", self, e);
@@ -196,33 +200,33 @@ final class GroupJoin implements Runnable {
         }
         if (joining.addsItself()) {
             leader(division.getGroup().getGroupId())
-                    .filter(group -> !closed && !group.members().contains(self))
+                    .filter(partition -> !closed && !partition.members().contains(self))
                     .ifPresent(this::add);
         }
         return false;
     }
 
-    private void add(GroupInfo group) {
+    private void add(PartitionInfo partition) {
         try {
             change(
-                    group,
-                    Stream.concat(group.members().stream(), Stream.of(self)).toList());
+                    partition,
+                    Stream.concat(partition.members().stream(), Stream.of(self)).toList());
         } catch (IOException e) {
             LOG.debug("member={} is not added yet", self, e);
         }
     }
 
-    private void change(GroupInfo group, List<String> members) throws IOException {
-        RaftClientReply reply =
-                groupAdmin.change(group.leader(), group.id(), group.members(), members, CHANGE_PATIENCE);
+    private void change(PartitionInfo partition, List<String> members) throws IOException {
+        RaftClientReply reply = partitionAdmin.change(
+                partition.leader(), partition.id(), partition.members(), members, CHANGE_PATIENCE);
         if (!reply.isSuccess()) {
             throw new IOException(String.valueOf(reply.getException()), reply.getException());
         }
     }
 
-    private Optional<GroupInfo> leader(RaftGroupId id) {
-        return GroupAdminClient.ofLeader(groupAdmin.askGroup(finder.others()))
-                .filter(group -> group.id().equals(id));
+    private Optional<PartitionInfo> leader(RaftGroupId id) {
+        return PartitionAdminClient.ofLeader(partitionAdmin.askPartition(finder.others()))
+                .filter(partition -> partition.id().equals(id));
     }
 
     private String describe(RaftServer.Division division, JoinFile joining) {

@@ -15,45 +15,46 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient;
-import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient.GroupInfo;
+import org.apache.rocketmq.mqtt.meta.member.PartitionAdminClient;
+import org.apache.rocketmq.mqtt.meta.member.PartitionAdminClient.PartitionInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows the id of the metadata group: the first id that a member reported, until the process ends. Safe for any thread.
+ * Knows the id of the metadata partition: the first id that a member reported, until the process ends. Safe for any thread.
  * Owns up to three threads {@code mqtt-meta-group}, which send the requests.
  */
-final class GroupResolver implements AutoCloseable {
+final class PartitionResolver implements AutoCloseable {
 
-    private final GroupAdminClient groupAdmin;
+    private final PartitionAdminClient partitionAdmin;
     private final Consumer<List<String>> members;
     private final ExecutorService threads;
 
     private volatile @Nullable RaftGroupId id;
 
     /** @param members receives the addresses of the members, on any thread */
-    GroupResolver(GroupAdminClient groupAdmin, Consumer<List<String>> members, Host host) {
+    PartitionResolver(PartitionAdminClient partitionAdmin, Consumer<List<String>> members, Host host) {
 
-        this.groupAdmin = groupAdmin;
+        this.partitionAdmin = partitionAdmin;
         this.members = members;
         this.threads = host.newPool("mqtt-meta-group", 3, Integer.MAX_VALUE);
     }
 
-    /** Asks all members before the first write. Fails with category FATAL if they belong to different groups. */
+    /** Asks all members before the first write. Fails with category FATAL if they belong to different partitions. */
     void check(List<String> addresses) {
-        Map<String, GroupInfo> answers = groupAdmin.askAll(addresses);
-        Map<RaftGroupId, List<String>> groups = answers.entrySet().stream()
+        Map<String, PartitionInfo> answers = partitionAdmin.askAll(addresses);
+        Map<RaftGroupId, List<String>> partitions = answers.entrySet().stream()
                 .collect(Collectors.groupingBy(
                         answer -> answer.getValue().id(), Collectors.mapping(Map.Entry::getKey, Collectors.toList())));
-        if (groups.size() > 1) {
+        if (partitions.size() > 1) {
             throw new GatewayException(
                     Category.FATAL,
-                    "metaAddr names members of different groups: " + groups.values() + " (expected: members of one)");
+                    "metaAddr names members of different groups: " + partitions.values()
+                            + " (expected: members of one)");
         }
         answers.values().forEach(this::learn);
     }
 
-    /** Returns the group id. If it is not known yet, asks the given member; fails if that cannot answer. */
+    /** Returns the partition id. If it is not known yet, asks the given member; fails if that cannot answer. */
     CompletionStage<RaftGroupId> idFrom(String address) {
         RaftGroupId known = id;
         if (known != null) {
@@ -68,23 +69,23 @@ final class GroupResolver implements AutoCloseable {
 
     private RaftGroupId ask(String address) {
         try {
-            GroupInfo groupInfo = groupAdmin
+            PartitionInfo partitionInfo = partitionAdmin
                     .ask(address)
                     .orElseThrow(() -> new GatewayException(Category.RETRY, address + " belongs to no group yet"));
-            return learn(groupInfo);
+            return learn(partitionInfo);
         } catch (IOException e) {
             throw new CompletionException(e);
         }
     }
 
-    private RaftGroupId learn(GroupInfo groupInfo) {
+    private RaftGroupId learn(PartitionInfo partitionInfo) {
         RaftGroupId known;
         synchronized (this) {
-            known = id == null ? groupInfo.id() : id;
+            known = id == null ? partitionInfo.id() : id;
             id = known;
         }
-        if (known.equals(groupInfo.id()) && !groupInfo.members().isEmpty()) {
-            members.accept(groupInfo.members());
+        if (known.equals(partitionInfo.id()) && !partitionInfo.members().isEmpty()) {
+            members.accept(partitionInfo.members());
         }
         return known;
     }

@@ -11,14 +11,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class GroupFileTest {
+final class PartitionFileTest {
 
     @TempDir
     private Path directory;
 
     @Test
     void staysIfTheDiskIsFull() throws IOException {
-        GroupFile before = GroupFile.startedWith(List.of("a:1"));
+        PartitionFile before = PartitionFile.startedWith(List.of("a:1"));
         before.save(directory);
 
         // a process that cannot write anything to a file
@@ -30,18 +30,18 @@ final class GroupFileTest {
                         "-XX:-UsePerfData",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        GroupFileTest.class.getName(),
+                        PartitionFileTest.class.getName(),
                         directory.toString())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(writer.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertThat(output).contains("IOException", "GroupFile.save");
-        assertThat(GroupFile.load(directory)).contains(before);
+        assertThat(PartitionFile.load(directory)).contains(before);
         assertThat(directory.toFile().list()).containsExactly("group");
     }
 
     public static void main(String[] args) throws IOException {
-        GroupFile.startedWith(List.of("b:1")).save(Path.of(args[0]));
+        PartitionFile.startedWith(List.of("b:1")).save(Path.of(args[0]));
     }
 }

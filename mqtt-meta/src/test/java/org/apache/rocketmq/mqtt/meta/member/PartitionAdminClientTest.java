@@ -15,13 +15,14 @@ import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class GroupAdminClientTest {
+final class PartitionAdminClientTest {
 
     /** Otherwise a lost host delays the start of a member that the majority needs. */
     @Test
     void oneAnswerEndsTheWaitForASilentMember(@TempDir Path directory) throws IOException, InterruptedException {
         String self = Cluster.freeAddresses(1).get(0);
-        GroupAdminClient endless = new GroupAdminClient(RaftSetup.tls(null), Duration.ofHours(1), Host.system());
+        PartitionAdminClient endless =
+                new PartitionAdminClient(RaftSetup.tls(null), Duration.ofHours(1), Host.system());
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 MetaMember member = new MetaMember(
                         new MetaSettings(self, List.of(self), directory, MetaSettings.Timing.DEFAULT, null),

@@ -21,23 +21,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves retained messages and the sessions of absent clients to their homes, after the cluster has got further groups. After
- * one round the groups are settled: each knows which sessions it still awaits, and serves all others alone. The first live
+ * Moves retained messages and the sessions of absent clients to their homes, after the cluster has got further partitions. After
+ * one round the partitions are settled: each knows which sessions it still awaits, and serves all others alone. The first live
  * node does this; a second one would only repeat it. Runs on the scheduler's thread.
  */
-public final class GroupSweep implements AutoCloseable {
+public final class PartitionSweep implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupSweep.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionSweep.class);
 
     private static final long CHECK_MILLIS = 1_000;
 
     /** The pause after a round, as a multiple of its time. Connected clients may need rounds for weeks. */
     private static final int PAUSE_FACTOR = 10;
 
-    private final Groups groups;
-    private final GroupsInUse inUse;
+    private final Partitions partitions;
+    private final PartitionsInUse inUse;
     private final SessionMover sessions;
-    private final RetainedOfGroups retained;
+    private final RetainedOfPartitions retained;
     private final MetaNodes nodes;
     private final Scheduler scheduler;
     private final Host host;
@@ -47,27 +47,27 @@ public final class GroupSweep implements AutoCloseable {
     private boolean isRunning;
     private long dueAtNanos;
 
-    public GroupSweep(
-            Groups groups,
-            GroupsInUse inUse,
+    public PartitionSweep(
+            Partitions partitions,
+            PartitionsInUse inUse,
             SessionMover sessions,
-            RetainedOfGroups retained,
+            RetainedOfPartitions retained,
             MetaNodes nodes,
             Scheduler scheduler) {
-        this.groups = groups;
+        this.partitions = partitions;
         this.inUse = inUse;
         this.sessions = sessions;
         this.retained = retained;
         this.nodes = nodes;
         this.scheduler = scheduler;
-        this.host = groups.root().meta().host();
+        this.host = partitions.root().meta().host();
         this.dueAtNanos = host.nanos();
         this.check = scheduler.every(CHECK_MILLIS, this::beginIfDue);
     }
 
     private void beginIfDue() {
-        if (!inUse.isSettled() && nodes.commonGroups() > 1) {
-            CompletionStage<Long> unused = inUse.level(nodes.commonGroups()); // each node must learn of the end
+        if (!inUse.isSettled() && nodes.commonPartitions() > 1) {
+            CompletionStage<Long> unused = inUse.level(nodes.commonPartitions()); // each node must learn of the end
         }
         int count = inUse.count();
         long begin = host.nanos();
@@ -79,14 +79,14 @@ public final class GroupSweep implements AutoCloseable {
         isRunning = true;
         AtomicLong stayed = new AtomicLong();
         CompletionStage<?> unused = round(count, stayed)
-                .thenCompose(done -> stayed.get() == 0 && count == groups.size()
+                .thenCompose(done -> stayed.get() == 0 && count == partitions.size()
                         ? forgetAwaited()
                         : CompletableFuture.completedStage(List.of()))
                 .whenComplete((done, fault) -> scheduler.after(0, () -> {
                     isRunning = false;
                     if (fault != null) {
                         LOG.debug("not all metadata was moved, will be retried", fault);
-                    } else if (stayed.get() == 0 && count == groups.size()) {
+                    } else if (stayed.get() == 0 && count == partitions.size()) {
                         isComplete = true;
                         LOG.info("all sessions and retained messages are in their groups of the metadata");
                     } else {
@@ -98,25 +98,27 @@ public final class GroupSweep implements AutoCloseable {
 
     /** @param stayed counts the clients that are not at home */
     private CompletionStage<?> round(int count, AtomicLong stayed) {
-        Groups earlier = new Groups(groups.all().subList(0, count - 1)); // nothing has left the last group
+        Partitions earlier =
+                new Partitions(partitions.all().subList(0, count - 1)); // nothing has left the last partition
         if (inUse.isSettled()) {
-            return earlier.inTurn(group -> pages(after -> moveSessions(group, after, true, stayed)));
+            return earlier.inTurn(partition -> pages(after -> moveSessions(partition, after, true, stayed)));
         }
-        return earlier.inTurn(group -> pages(after ->
-                                retained.move(group.number(), new Query.ListLeavingRetained(false, after), count))
+        return earlier.inTurn(partition -> pages(after ->
+                                retained.move(partition.number(), new Query.ListLeavingRetained(false, after), count))
                         .thenCompose(done -> pages(after ->
-                                retained.move(group.number(), new Query.ListLeavingRetained(true, after), count)))
-                        .thenCompose(done -> pages(after -> moveSessions(group, after, false, stayed))))
+                                retained.move(partition.number(), new Query.ListLeavingRetained(true, after), count)))
+                        .thenCompose(done -> pages(after -> moveSessions(partition, after, false, stayed))))
                 .thenCompose(done -> inUse.settle(count));
     }
 
     private CompletionStage<Optional<String>> moveSessions(
-            GroupClient group, @Nullable String after, boolean areAwaited, AtomicLong stayed) {
+            PartitionClient partition, @Nullable String after, boolean areAwaited, AtomicLong stayed) {
         Function<Answer.Client, CompletionStage<Void>> move = client -> (areAwaited && client.node() != null
                         ? CompletableFuture.completedStage(false)
                         : sessions.move(client.id()))
                 .thenAccept(isMoved -> stayed.addAndGet(isMoved ? 0 : 1));
-        return group.meta()
+        return partition
+                .meta()
                 .ask(new Query.ListLeaving(after))
                 .thenApply(Answer.ClientPage.class::cast)
                 .thenCompose(
@@ -124,10 +126,11 @@ public final class GroupSweep implements AutoCloseable {
                                 .thenApply(moved -> Optional.ofNullable(page.next())));
     }
 
-    /** Homes still await the sessions that have ended in their former groups. Their epochs must be above those. */
+    /** Homes still await the sessions that have ended in their former partitions. Their epochs must be above those. */
     private CompletionStage<List<Boolean>> forgetAwaited() {
-        return inUse.level(groups.size())
-                .thenCompose(epoch -> groups.inTurn(group -> pages(after -> group.meta()
+        return inUse.level(partitions.size())
+                .thenCompose(epoch -> partitions.inTurn(partition -> pages(after -> partition
+                        .meta()
                         .done(new Command.ForgetAwaited(), Category.RETRY)
                         .thenApply(outcome ->
                                 outcome.result() instanceof Result.StillEnding ? Optional.of("") : Optional.empty()))));

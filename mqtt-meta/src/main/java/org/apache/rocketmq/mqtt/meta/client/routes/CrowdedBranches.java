@@ -10,32 +10,32 @@ import org.apache.rocketmq.mqtt.meta.command.RouteShapes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the {@linkplain RouteShapes groups} of which this node holds too many routes. Each device may have a first level of
- * its own, so groups share counters by their hash. Guarded by the {@link RouteReplica}.
+ * Finds the {@linkplain RouteShapes branches} of which this node holds too many routes. Each device may have a first level of
+ * its own, so branches share counters by their hash. Guarded by the {@link RouteReplica}.
  */
-final class CrowdedGroups {
+final class CrowdedBranches {
 
     private static final int COUNTERS = 4_096;
 
-    /** Further groups are found with their next route. */
+    /** Further branches are found with their next route. */
     private static final int MOST_FOUND = 1_000;
 
     private final SipHash hash;
     private final int[] counts = new int[COUNTERS];
     private final Set<String> found = new LinkedHashSet<>();
 
-    CrowdedGroups(SipHash hash) {
+    CrowdedBranches(SipHash hash) {
         this.hash = hash;
     }
 
     /** Counts a row that was added or removed. */
     void count(RouteRow row, int most) {
-        String group = RouteShapes.groupOf(row.kind(), row.key());
-        if (group != null) {
-            int counter = Math.floorMod(hash.of(group, 0, group.length()), COUNTERS);
+        String branch = RouteShapes.branchOf(row.kind(), row.key());
+        if (branch != null) {
+            int counter = Math.floorMod(hash.of(branch, 0, branch.length()), COUNTERS);
             counts[counter] += row.isPresent() ? 1 : -1;
             if (row.isPresent() && counts[counter] > most && found.size() < MOST_FOUND) {
-                found.add(group);
+                found.add(branch);
             }
         }
     }

@@ -18,17 +18,17 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
-import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient.GroupInfo;
+import org.apache.rocketmq.mqtt.meta.member.PartitionAdminClient.PartitionInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the group of a member when it starts: from its data folder, or by asking the others if that is empty. */
-final class GroupFinder {
+/** Finds the partition of a member when it starts: from its data folder, or by asking the others if that is empty. */
+final class PartitionFinder {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupFinder.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionFinder.class);
 
-    /** A new group needs all answers, and the first connection can take seconds on a busy host. */
+    /** A new partition needs all answers, and the first connection can take seconds on a busy host. */
     private static final Duration ALL_PATIENCE = Duration.ofSeconds(10);
 
     private final Host host;
@@ -36,7 +36,7 @@ final class GroupFinder {
     private final Path directory;
     private final List<String> configured;
     private final String self;
-    private final GroupAdminClient groupAdmin;
+    private final PartitionAdminClient partitionAdmin;
 
     // used by the thread that starts the member, and then by the one that joins
     private @Nullable JoinFile joining;
@@ -44,27 +44,27 @@ final class GroupFinder {
 
     private volatile String obstacle = "the other members are asked for their group";
 
-    GroupFinder(MetaSettings settings, GroupAdminClient groupAdmin, Host host) {
+    PartitionFinder(MetaSettings settings, PartitionAdminClient partitionAdmin, Host host) {
         this.host = host;
         this.settings = settings;
         this.directory = settings.directory();
         this.configured = RaftMembers.names(settings);
         this.self = RaftMembers.self(settings);
-        this.groupAdmin = groupAdmin;
+        this.partitionAdmin = partitionAdmin;
         if (settings.isOfNode()) { // on a busy host, the start script may return before the first inquiry has ended
-            this.obstacle = GroupSurvey.noAnswerFrom(others());
+            this.obstacle = PartitionSurvey.noAnswerFrom(others());
         }
     }
 
     /**
-     * Determines the group from the folder, and checks the log, also against what the running members know of it. A
-     * changed address list without a change of the group is refused, because it could split the group into two.
+     * Determines the partition from the folder, and checks the log, also against what the running members know of it. A
+     * changed address list without a change of the partition is refused, because it could split the partition into two.
      *
-     * @return empty if the folder is empty and the other members must be asked for their group
+     * @return empty if the folder is empty and the other members must be asked for their partition
      * @throws GatewayException FATAL if the folder and the configuration do not match
      */
-    Optional<GroupFile> findInFolder() throws IOException {
-        Optional<GroupFile> found = read();
+    Optional<PartitionFile> findInFolder() throws IOException {
+        Optional<PartitionFile> found = read();
         if (found.isPresent()) {
             found.get().save(directory);
             Files.deleteIfExists(directory.resolve(MemberFiles.RESTORED));
@@ -87,9 +87,9 @@ final class GroupFinder {
 
     /** The last entry that this member had committed before its start, as far as the others know; -1 if none. */
     private long committedIndex(RaftGroupId id) {
-        return groupAdmin.askAll(others()).values().stream()
-                .filter(group -> group.id().equals(id))
-                .mapToLong(group -> group.committed().getOrDefault(self, -1L))
+        return partitionAdmin.askAll(others()).values().stream()
+                .filter(partition -> partition.id().equals(id))
+                .mapToLong(partition -> partition.committed().getOrDefault(self, -1L))
                 .max()
                 .orElse(-1);
     }
@@ -100,8 +100,8 @@ final class GroupFinder {
         return joining;
     }
 
-    private Optional<GroupFile> read() throws IOException {
-        Optional<GroupFile> kept = GroupFile.load(directory);
+    private Optional<PartitionFile> read() throws IOException {
+        Optional<PartitionFile> kept = PartitionFile.load(directory);
         Optional<RaftLogFolder> log = RaftLogFolder.find(directory, kept);
         Optional<JoinFile> join = JoinFile.load(directory);
         if (join.isPresent()) {
@@ -121,15 +121,16 @@ final class GroupFinder {
             return withoutLog(kept);
         }
         RaftGroupId id = log.get().id();
-        List<String> first = kept.map(GroupFile::first).orElse(configured);
+        List<String> first = kept.map(PartitionFile::first).orElse(configured);
         List<String> stored = log.get().members().orElse(first);
         if (stored.equals(List.of(RaftMembers.ALONE))
                 && (settings.isOfNode() || (configured.size() == 1 && !settings.isAlone()))) {
             checkMayBringMetadata();
             LOG.info("the metadata of a gateway becomes a group of its own member={} directory={}", self, directory);
-            return Optional.of(new GroupFile(log.get().moveToNewGroup(self).id(), List.of(self), configured));
+            return Optional.of(
+                    new PartitionFile(log.get().moveToNewPartition(self).id(), List.of(self), configured));
         }
-        List<String> before = kept.map(GroupFile::configured).orElse(List.of());
+        List<String> before = kept.map(PartitionFile::configured).orElse(List.of());
         if (isBackupOfOtherHosts(before, stored)) {
             return Optional.of(continueBackup(log.get(), stored));
         }
@@ -140,22 +141,23 @@ final class GroupFinder {
                             + " (expected: an empty folder, or a restore of a backup; if those members are lost, run meta.sh members reset on one new host)");
         }
         // A backup may be that of another member, which was among the first.
-        return Optional.of(new GroupFile(id, first.contains(self) ? first : List.of(), configured));
+        return Optional.of(new PartitionFile(id, first.contains(self) ? first : List.of(), configured));
     }
 
-    private GroupFile continueBackup(RaftLogFolder log, List<String> stored) throws IOException {
+    private PartitionFile continueBackup(RaftLogFolder log, List<String> stored) throws IOException {
         RaftGroupId restored = log.restoredId(configured);
-        groupAdmin.askAll(others()).forEach((member, group) -> {
-            if (group.id().equals(log.id())) {
+        partitionAdmin.askAll(others()).forEach((member, partition) -> {
+            if (partition.id().equals(log.id())) {
                 throw refused(directory + " has a backup of a group that still runs (expected: an empty folder to "
                         + "join it; or stop all members, and restore the backup on each)");
-            } else if (group.hasLog() && !group.id().equals(restored)) {
+            } else if (partition.hasLog() && !partition.id().equals(restored)) {
                 throw refused(directory + " has a backup, but " + member + " runs with other metadata (expected: the "
                         + "same backup on each host; or an empty folder to join that member)");
             }
         });
         LOG.info("the backup of the members {} continues with {}", stored, configured);
-        return new GroupFile(log.moveToRestoredGroup(restored, configured).id(), configured, configured);
+        return new PartitionFile(
+                log.moveToRestoredPartition(restored, configured).id(), configured, configured);
     }
 
     /** A list that was outdated already at the backup changes nothing. */
@@ -167,9 +169,9 @@ final class GroupFinder {
                 && !now.equals(Set.copyOf(before));
     }
 
-    private Optional<GroupFile> withoutLog(Optional<GroupFile> kept) throws IOException {
+    private Optional<PartitionFile> withoutLog(Optional<PartitionFile> kept) throws IOException {
         if (configured.size() == 1) {
-            return kept.or(() -> Optional.of(GroupFile.startedWith(configured)));
+            return kept.or(() -> Optional.of(PartitionFile.startedWith(configured)));
         }
         if (Files.exists(directory.resolve("state"))) {
             new DamagedFiles(directory).setAside("the log in " + directory + " is missing", configured);
@@ -229,7 +231,7 @@ final class GroupFinder {
                     + " first in clusterNodes on all nodes; otherwise, move this folder away. Restore the backup of a "
                     + "single gateway on the first node only)");
         }
-        Set<String> strangers = new TreeSet<>(groupAdmin.askAll(others()).keySet());
+        Set<String> strangers = new TreeSet<>(partitionAdmin.askAll(others()).keySet());
         if (!strangers.isEmpty()) {
             throw refused(directory + " has other metadata than " + String.join(",", strangers) + ", and the two "
                     + "cannot be merged (expected: move this folder away; or, to keep it, stop those nodes and move "
@@ -237,18 +239,18 @@ final class GroupFinder {
         }
     }
 
-    /** Whether other members confirm the new address list. The group may have changed while this member was down. */
+    /** Whether other members confirm the new address list. The partition may have changed while this member was down. */
     private boolean isConfirmed(RaftGroupId id, Set<String> now) {
-        return groupAdmin.askAll(others()).values().stream()
-                .anyMatch(group ->
-                        group.id().equals(id) && Set.copyOf(group.members()).equals(now));
+        return partitionAdmin.askAll(others()).values().stream()
+                .anyMatch(partition -> partition.id().equals(id)
+                        && Set.copyOf(partition.members()).equals(now));
     }
 
     private static GatewayException refused(String why) {
         return new GatewayException(Category.FATAL, why);
     }
 
-    /** The addresses at which the group may run. */
+    /** The addresses at which the partition may run. */
     List<String> others() {
         return Stream.concat(configured.stream(), joining == null ? Stream.empty() : joining.members().stream())
                 .filter(address -> !address.equals(self))
@@ -256,30 +258,30 @@ final class GroupFinder {
                 .toList();
     }
 
-    /** The reason why {@link #askOthers} has found no group yet, for operators. */
+    /** The reason why {@link #askOthers} has found no partition yet, for operators. */
     String obstacle() {
         return obstacle;
     }
 
     /**
-     * Asks the other members once, and blocks for some seconds at most. This member joins a group that has a log, even
-     * if its own address list differs. A new group starts only if all listed members answer and none has metadata. So
-     * members that lost their disks cannot start an empty group next to the one with the sessions.
+     * Asks the other members once, and blocks for some seconds at most. This member joins a partition that has a log, even
+     * if its own address list differs. A new partition starts only if all listed members answer and none has metadata. So
+     * members that lost their disks cannot start an empty partition next to the one with the sessions.
      *
-     * @return a group without first members if this member must be added to it
+     * @return a partition without first members if this member must be added to it
      */
-    Optional<GroupFile> askOthers() {
-        Map<String, Optional<GroupInfo>> answers = groupAdmin.askAll(others(), ALL_PATIENCE);
-        Map<String, GroupInfo> groups = GroupAdminClient.present(answers);
-        if (groups.values().stream().map(GroupInfo::id).distinct().count() > 1) {
-            return wait(settings.listKey() + " names members of different groups: " + groups);
+    Optional<PartitionFile> askOthers() {
+        Map<String, Optional<PartitionInfo>> answers = partitionAdmin.askAll(others(), ALL_PATIENCE);
+        Map<String, PartitionInfo> partitions = PartitionAdminClient.present(answers);
+        if (partitions.values().stream().map(PartitionInfo::id).distinct().count() > 1) {
+            return wait(settings.listKey() + " names members of different groups: " + partitions);
         }
-        Optional<GroupInfo> running =
-                groups.values().stream().filter(GroupInfo::hasLog).findFirst();
+        Optional<PartitionInfo> running =
+                partitions.values().stream().filter(PartitionInfo::hasLog).findFirst();
         if (running.isPresent()) {
             // a log that began while this process ran has no vote and no entry that this member could have lost
             boolean isFirst = sawAllEmpty && Set.copyOf(running.get().members()).equals(Set.copyOf(configured));
-            return Optional.of(new GroupFile(running.get().id(), isFirst ? configured : List.of(), configured));
+            return Optional.of(new PartitionFile(running.get().id(), isFirst ? configured : List.of(), configured));
         }
         if (joining != null) {
             return wait("none of " + String.join(",", others()) + " answers with metadata: start them. If all have "
@@ -290,30 +292,31 @@ final class GroupFinder {
             silent.removeAll(answers.keySet());
             return wait("a new group begins when all of " + settings.listKey() + " run; "
                     + (settings.isOfNode()
-                            ? GroupSurvey.noAnswerFrom(silent)
+                            ? PartitionSurvey.noAnswerFrom(silent)
                             : "no answer from " + String.join(",", silent)));
         }
         sawAllEmpty = true;
-        return begin(groups);
+        return begin(partitions);
     }
 
-    private Optional<GroupFile> begin(Map<String, GroupInfo> begun) {
-        Optional<Map.Entry<String, GroupInfo>> other = begun.entrySet().stream().findFirst();
+    private Optional<PartitionFile> begin(Map<String, PartitionInfo> begun) {
+        Optional<Map.Entry<String, PartitionInfo>> other =
+                begun.entrySet().stream().findFirst();
         if (other.isPresent()) {
             List<String> theirs = other.get().getValue().members();
             return Set.copyOf(theirs).equals(Set.copyOf(configured))
-                    ? Optional.of(new GroupFile(other.get().getValue().id(), configured, configured))
+                    ? Optional.of(new PartitionFile(other.get().getValue().id(), configured, configured))
                     : wait(settings.listKey() + ": " + String.join(",", configured) + ", but "
                             + other.get().getKey() + " begins a group of " + String.join(",", theirs)
                             + " (expected: the same list for all)");
         }
         String first = Collections.min(configured);
         return first.equals(self)
-                ? Optional.of(GroupFile.startedWith(configured))
+                ? Optional.of(PartitionFile.startedWith(configured))
                 : wait("a new group is about to begin at " + first);
     }
 
-    private Optional<GroupFile> wait(String why) {
+    private Optional<PartitionFile> wait(String why) {
         obstacle = why;
         return Optional.empty();
     }

@@ -17,33 +17,38 @@ import org.apache.rocketmq.mqtt.meta.client.lease.Outcome;
 import org.apache.rocketmq.mqtt.meta.client.stores.MetaOperations;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
-import org.apache.rocketmq.mqtt.meta.command.GroupMarks;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
+import org.apache.rocketmq.mqtt.meta.command.PartitionBookmarks;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the groups agree after one or more of them were restored, before a node joins. Their states are from different
- * moments, so a row that has moved in between is in two groups or in none. The later group wins in the first case, and the
+ * Makes the partitions agree after one or more of them were restored, before a node joins. Their states are from different
+ * moments, so a row that has moved in between is in two partitions or in none. The later partition wins in the first case, and the
  * second is refused. Each node that starts does this until one has finished. Used once, by the thread that starts the node.
  */
-public record GroupRepair(
-        Groups groups, GroupCheck.Found found, GroupsInUse inUse, RetainedOfGroups retained, Duration patience) {
+public record PartitionRepair(
+        Partitions partitions,
+        PartitionCheck.Found found,
+        PartitionsInUse inUse,
+        RetainedOfPartitions retained,
+        Duration patience) {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupRepair.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionRepair.class);
 
-    /** Fails with category FATAL if the groups do not fit together, RETRY if one does not answer. */
+    /** Fails with category FATAL if the partitions do not fit together, RETRY if one does not answer. */
     public void run() throws InterruptedException {
-        boolean isRestored = found.marks().stream().anyMatch(marks -> marks.get(GroupMarks.REPAIR) != GroupMarks.NONE);
-        if (isRestored && found.inUse() > groups.size()) {
+        boolean isRestored = found.bookmarks().stream()
+                .anyMatch(bookmarks -> bookmarks.get(PartitionBookmarks.REPAIR) != PartitionBookmarks.NONE);
+        if (isRestored && found.inUse() > partitions.size()) {
             throw new GatewayException(
                     Category.FATAL,
-                    "metaGroups: " + (groups.size() - 1) + " groups (expected: the " + (found.inUse() - 1)
+                    "metaGroups: " + (partitions.size() - 1) + " groups (expected: the " + (found.inUse() - 1)
                             + " that the cluster uses)");
         }
-        for (int home = 1; home < groups.size(); home++) {
+        for (int home = 1; home < partitions.size(); home++) {
             checkCopies(home, isRestored);
         }
         if (!isRestored) {
@@ -51,7 +56,7 @@ public record GroupRepair(
         }
         LOG.info(
                 "groups of the metadata were restored: looking for sessions and retained messages that two of them have");
-        advance(GroupMarks.UNCHECKED, GroupMarks.COMPLETE);
+        advance(PartitionBookmarks.UNCHECKED, PartitionBookmarks.COMPLETE);
         Object unused = await(inUse.use(found.inUse()));
         for (int earlier = found.inUse() - 2;
                 earlier >= 0;
@@ -60,14 +65,14 @@ public record GroupRepair(
             moveRetained(earlier, true);
             discardSessions(earlier);
         }
-        advance(GroupMarks.COMPLETE, GroupMarks.NONE);
+        advance(PartitionBookmarks.COMPLETE, PartitionBookmarks.NONE);
     }
 
     private void checkCopies(int home, boolean isRestored) throws InterruptedException {
-        long copies = marksOf(home).get(GroupMarks.COPIES);
+        long copies = bookmarksOf(home).get(PartitionBookmarks.COPIES);
         long handed = copies;
         for (int earlier = 0; earlier < home; earlier++) {
-            handed = Math.max(handed, marksOf(earlier).get(GroupMarks.handedTo(home)));
+            handed = Math.max(handed, bookmarksOf(earlier).get(PartitionBookmarks.handedTo(home)));
             if (isRestored && handed > Math.max(0, copies)) {
                 String name = earlier == Homes.ROOT ? "the root" : "group " + earlier;
                 throw new GatewayException(
@@ -80,17 +85,17 @@ public record GroupRepair(
         if (handed > Math.max(0, copies)) {
             // A reset of its members has lost them for good. Later backups must not be refused for that.
             LOG.warn("group={} of the metadata has lost sessions or retained messages that had moved there", home);
-            saveIf(home, Map.of(GroupMarks.COPIES, copies), Map.of(GroupMarks.COPIES, handed));
+            saveIf(home, Map.of(PartitionBookmarks.COPIES, copies), Map.of(PartitionBookmarks.COPIES, handed));
         }
     }
 
     private void advance(long from, long to) throws InterruptedException {
-        for (int group = 0; group < groups.size(); group++) {
-            long restoredAt = marksOf(group).get(GroupMarks.RESTORED_AT);
+        for (int partition = 0; partition < partitions.size(); partition++) {
+            long restoredAt = bookmarksOf(partition).get(PartitionBookmarks.RESTORED_AT);
             saveIf(
-                    group,
-                    new TreeMap<>(Map.of(GroupMarks.RESTORED_AT, restoredAt, GroupMarks.REPAIR, from)),
-                    Map.of(GroupMarks.REPAIR, to));
+                    partition,
+                    new TreeMap<>(Map.of(PartitionBookmarks.RESTORED_AT, restoredAt, PartitionBookmarks.REPAIR, from)),
+                    Map.of(PartitionBookmarks.REPAIR, to));
         }
     }
 
@@ -115,7 +120,7 @@ public record GroupRepair(
 
     private CompletionStage<Void> discardIfOlder(int earlier, ClientId client) {
         List<Integer> later = Homes.upTo(client, inUse.count()).stream()
-                .filter(group -> group > earlier)
+                .filter(partition -> partition > earlier)
                 .toList();
         if (later.isEmpty()) {
             return CompletableFuture.failedStage(
@@ -127,7 +132,7 @@ public record GroupRepair(
                 .thenCompose(located -> located.result() instanceof Result.Done
                         ? discard(earlier, client, home, Long.MAX_VALUE)
                         : Stages.all(later.stream()
-                                .map(group -> discardIfIn(earlier, client, group))
+                                .map(partition -> discardIfIn(earlier, client, partition))
                                 .toList()));
     }
 
@@ -141,25 +146,26 @@ public record GroupRepair(
     }
 
     private CompletionStage<Void> discard(int earlier, ClientId client, int later, long epoch) {
-        Result.Copied copy = new Result.Copied(later, Math.max(0, marksOf(later).get(GroupMarks.COPIES)));
+        Result.Copied copy =
+                new Result.Copied(later, Math.max(0, bookmarksOf(later).get(PartitionBookmarks.COPIES)));
         return metaOf(earlier)
                 .done(new Command.DiscardSession(client, epoch, copy), Category.RETRY)
                 .thenApply(outcome -> null);
     }
 
-    private void saveIf(int group, Map<String, Long> expected, Map<String, Long> next) throws InterruptedException {
-        Outcome unused = await(metaOf(group).done(new Command.SaveBookmarksIf(expected, next), Category.RETRY));
+    private void saveIf(int partition, Map<String, Long> expected, Map<String, Long> next) throws InterruptedException {
+        Outcome unused = await(metaOf(partition).done(new Command.SaveBookmarksIf(expected, next), Category.RETRY));
     }
 
-    private GroupMarks marksOf(int group) {
-        return found.marks().get(group);
+    private PartitionBookmarks bookmarksOf(int partition) {
+        return found.bookmarks().get(partition);
     }
 
-    private MetaOperations metaOf(int group) {
-        return groups.get(group).meta();
+    private MetaOperations metaOf(int partition) {
+        return partitions.get(partition).meta();
     }
 
     private <T> T await(CompletionStage<T> stage) throws InterruptedException {
-        return NodeNameClaim.await(stage, patience, groups.root().meta().host());
+        return NodeNameClaim.await(stage, patience, partitions.root().meta().host());
     }
 }

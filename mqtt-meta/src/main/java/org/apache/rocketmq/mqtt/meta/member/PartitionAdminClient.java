@@ -42,12 +42,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and changes the members of a Raft group with the administration protocol of the Raft library. All calls block.
+ * Reads and changes the members of a partition with the administration protocol of the Raft library. All calls block.
  * Safe for any thread.
  */
-public final class GroupAdminClient {
+public final class PartitionAdminClient {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupAdminClient.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionAdminClient.class);
 
     /** The time for the other members after the first answer. A missing host does not even refuse the connection. */
     private static final Duration REST_PATIENCE = Duration.ofSeconds(2);
@@ -62,7 +62,7 @@ public final class GroupAdminClient {
     private final AtomicLong calls = new AtomicLong();
 
     /**
-     * The answer of a member about its group.
+     * The answer of a member about its partition.
      *
      * @param members addresses of the members that this member knows; empty until it has heard from the leader
      * @param lastIndex last entry of its log or of its snapshot; -1 if there is none
@@ -70,7 +70,7 @@ public final class GroupAdminClient {
      * @param committed by address, the highest commit index that this member has heard of since its start
      * @param heard this member, and those from which it has a recent answer or request
      */
-    public record GroupInfo(
+    public record PartitionInfo(
             RaftGroupId id,
             List<String> members,
             long lastIndex,
@@ -83,32 +83,32 @@ public final class GroupAdminClient {
     }
 
     /** @param patience maximum time for each answer */
-    public GroupAdminClient(Parameters tls, Duration patience, Host host) {
+    public PartitionAdminClient(Parameters tls, Duration patience, Host host) {
         this.host = host;
         this.connections = new AdminConnections(tls, clientId, patience, host);
         this.patience = patience;
     }
 
-    /** Asks one member for its group; empty if it belongs to none. Fails if the member does not answer. */
-    public Optional<GroupInfo> ask(String address) throws IOException {
+    /** Asks one member for its partition; empty if it belongs to none. Fails if the member does not answer. */
+    public Optional<PartitionInfo> ask(String address) throws IOException {
         RaftPeerId id = RaftMembers.peerId(address);
         return connections.use(address, connection -> {
-            GroupListReply groups = (GroupListReply) connection.sendRequest(
+            GroupListReply partitions = (GroupListReply) connection.sendRequest(
                     new GroupListRequest(clientId, id, RaftGroupId.emptyGroupId(), calls.incrementAndGet()));
-            if (groups.getGroupIds().isEmpty()) {
+            if (partitions.getGroupIds().isEmpty()) {
                 return Optional.empty();
             }
-            RaftGroupId group = groups.getGroupIds().get(0);
-            return Optional.of(groupInfo(address, group, (GroupInfoReply)
-                    connection.sendRequest(new GroupInfoRequest(clientId, id, group, calls.incrementAndGet()))));
+            RaftGroupId partition = partitions.getGroupIds().get(0);
+            return Optional.of(partitionInfo(address, partition, (GroupInfoReply)
+                    connection.sendRequest(new GroupInfoRequest(clientId, id, partition, calls.incrementAndGet()))));
         });
     }
 
-    private static GroupInfo groupInfo(String address, RaftGroupId group, GroupInfoReply info) {
+    private static PartitionInfo partitionInfo(String address, RaftGroupId partition, GroupInfoReply info) {
         RoleInfoProto role = info.getRoleInfoProto();
         LogInfoProto log = info.getLogInfoProto();
-        return new GroupInfo(
-                group,
+        return new PartitionInfo(
+                partition,
                 RaftMembers.names(info.getGroup().getPeers()),
                 Math.max(
                         log.hasLastEntry() ? log.getLastEntry().getIndex() : -1,
@@ -125,16 +125,16 @@ public final class GroupAdminClient {
                         .collect(Collectors.toSet()));
     }
 
-    /** Asks several members at the same time. The result contains those that answer in time and belong to a group. */
-    public Map<String, GroupInfo> askAll(Collection<String> addresses) {
+    /** Asks several members at the same time. The result contains those that answer in time and belong to a partition. */
+    public Map<String, PartitionInfo> askAll(Collection<String> addresses) {
         return present(askAll(addresses, REST_PATIENCE));
     }
 
     /** Like {@link #askAll(Collection)}, and then asks the members that only the answers name. */
-    Map<String, GroupInfo> askGroup(Collection<String> known) {
-        Map<String, GroupInfo> answers = askAll(known);
+    Map<String, PartitionInfo> askPartition(Collection<String> known) {
+        Map<String, PartitionInfo> answers = askAll(known);
         Set<String> others = new TreeSet<>();
-        answers.values().forEach(group -> others.addAll(group.members()));
+        answers.values().forEach(partition -> others.addAll(partition.members()));
         others.removeAll(answers.keySet());
         others.remove(RaftMembers.ALONE);
         answers.putAll(askAll(others));
@@ -142,22 +142,22 @@ public final class GroupAdminClient {
     }
 
     /** The answer of the member that says that it leads. */
-    static Optional<GroupInfo> ofLeader(Map<String, GroupInfo> answers) {
+    static Optional<PartitionInfo> ofLeader(Map<String, PartitionInfo> answers) {
         return answers.entrySet().stream()
                 .filter(answer -> answer.getValue().leader().equals(answer.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst();
     }
 
-    static Map<String, GroupInfo> present(Map<String, Optional<GroupInfo>> answers) {
-        Map<String, GroupInfo> groups = new HashMap<>();
-        answers.forEach((address, answer) -> answer.ifPresent(group -> groups.put(address, group)));
-        return groups;
+    static Map<String, PartitionInfo> present(Map<String, Optional<PartitionInfo>> answers) {
+        Map<String, PartitionInfo> partitions = new HashMap<>();
+        answers.forEach((address, answer) -> answer.ifPresent(partition -> partitions.put(address, partition)));
+        return partitions;
     }
 
-    /** Also includes members without a group. {@code restPatience} is the time for the others after a first answer. */
-    Map<String, Optional<GroupInfo>> askAll(Collection<String> addresses, Duration restPatience) {
-        Map<String, Optional<GroupInfo>> answers = new ConcurrentHashMap<>();
+    /** Also includes members without a partition. {@code restPatience} is the time for the others after a first answer. */
+    Map<String, Optional<PartitionInfo>> askAll(Collection<String> addresses, Duration restPatience) {
+        Map<String, Optional<PartitionInfo>> answers = new ConcurrentHashMap<>();
         BlockingQueue<Boolean> ends = new ArrayBlockingQueue<>(addresses.size() + 1);
         for (String address : addresses) {
             ExecutorService thread = host.newPool("mqtt-meta-inquiry", 1, 1);
@@ -178,7 +178,7 @@ public final class GroupAdminClient {
         return Map.copyOf(answers);
     }
 
-    private boolean ask(String address, Map<String, Optional<GroupInfo>> answers) {
+    private boolean ask(String address, Map<String, Optional<PartitionInfo>> answers) {
         try {
             answers.put(address, ask(address));
             return true;
@@ -189,12 +189,13 @@ public final class GroupAdminClient {
     }
 
     /**
-     * Changes the members of a group if the current members are as expected. Fails if the result is unknown.
+     * Changes the members of a partition if the current members are as expected. Fails if the result is unknown.
      *
      * @param time maximum time for new members to catch up
      * @return success, or the reason why the members were not changed
      */
-    public RaftClientReply change(String leader, RaftGroupId group, List<String> from, List<String> to, Duration time)
+    public RaftClientReply change(
+            String leader, RaftGroupId partition, List<String> from, List<String> to, Duration time)
             throws IOException {
         SetConfigurationRequest.Arguments change = SetConfigurationRequest.Arguments.newBuilder()
                 .setServersInCurrentConf(RaftMembers.peers(from))
@@ -202,34 +203,35 @@ public final class GroupAdminClient {
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .build();
         SetConfigurationRequest request = new SetConfigurationRequest(
-                clientId, RaftMembers.peerId(leader), group, calls.incrementAndGet(), change);
+                clientId, RaftMembers.peerId(leader), partition, calls.incrementAndGet(), change);
         return connections.useOnce(leader, time, connection -> connection.sendRequest(request));
     }
 
     /** Asks a member for its latest checksums, by log index. A member of an earlier release has none. */
-    NavigableMap<Long, Long> checksums(String address, RaftGroupId group) throws IOException {
-        return StateChecksums.of(query(address, group, StateChecksums.QUERY));
+    NavigableMap<Long, Long> checksums(String address, RaftGroupId partition) throws IOException {
+        return StateChecksums.of(query(address, partition, StateChecksums.QUERY));
     }
 
     /** Lets a member answer from what it has, also if it does not lead. */
-    Answer query(String address, RaftGroupId group, Query query) throws IOException {
+    Answer query(String address, RaftGroupId partition, Query query) throws IOException {
         byte[] request = MemberRequest.CODEC.encode(new MemberRequest.RunQuery(query));
-        RaftClientReply reply = send(address, group, RaftClientRequest.staleReadRequestType(0), request);
+        RaftClientReply reply = send(address, partition, RaftClientRequest.staleReadRequestType(0), request);
         return MetaCodec.ANSWER.decode(reply.getMessage().getContent().asReadOnlyByteBuffer());
     }
 
     /** Makes all members take a checksum, and returns its log index. */
-    long requestChecksums(String leader, RaftGroupId group) throws IOException {
+    long requestChecksums(String leader, RaftGroupId partition) throws IOException {
         byte[] entry = MetaCodec.ENTRY.encode(StateChecksums.REQUEST);
-        return send(leader, group, RaftClientRequest.writeRequestType(), entry).getLogIndex();
+        return send(leader, partition, RaftClientRequest.writeRequestType(), entry)
+                .getLogIndex();
     }
 
-    private RaftClientReply send(String address, RaftGroupId group, RaftClientRequest.Type type, byte[] content)
+    private RaftClientReply send(String address, RaftGroupId partition, RaftClientRequest.Type type, byte[] content)
             throws IOException {
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setClientId(clientId)
                 .setServerId(RaftMembers.peerId(address))
-                .setGroupId(group)
+                .setGroupId(partition)
                 .setCallId(calls.incrementAndGet())
                 .setMessage(RaftMembers.message(content))
                 .setType(type)

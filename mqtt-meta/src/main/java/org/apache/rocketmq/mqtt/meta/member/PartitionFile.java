@@ -17,15 +17,15 @@ import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.apache.rocketmq.mqtt.meta.state.DataFormat;
 
 /**
- * The file {@code group} in the folder of a member, with facts about its group that are not in the Raft log, and with
+ * The file {@code group} in the folder of a member, with facts about its partition that are not in the Raft log, and with
  * the {@link DataFormat} of the folder. Each start reads it before it changes anything.
  *
- * @param id id of the group, created when the group started
- * @param first members with which the group started, used until the log contains the members; empty if this member was
+ * @param id id of the partition, created when the partition started
+ * @param first members with which the partition started, used until the log contains the members; empty if this member was
  *     added later
  * @param configured address list of the last start
  */
-record GroupFile(RaftGroupId id, List<String> first, List<String> configured) {
+record PartitionFile(RaftGroupId id, List<String> first, List<String> configured) {
 
     static final String FILE = "group";
 
@@ -35,12 +35,12 @@ record GroupFile(RaftGroupId id, List<String> first, List<String> configured) {
      */
     private static final String NO_ID = "this folder needs a later release";
 
-    static GroupFile startedWith(List<String> members) {
-        return new GroupFile(RaftGroupId.randomId(), members, members);
+    static PartitionFile startedWith(List<String> members) {
+        return new PartitionFile(RaftGroupId.randomId(), members, members);
     }
 
     /** @throws IOException also if a later release has written the folder */
-    static Optional<GroupFile> load(Path directory) throws IOException {
+    static Optional<PartitionFile> load(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         if (!Files.exists(file)) {
             return Optional.empty();
@@ -48,7 +48,7 @@ record GroupFile(RaftGroupId id, List<String> first, List<String> configured) {
         try {
             Properties values = read(file);
             String id = values.getProperty(formatOf(values) > DataFormat.PLAIN ? "group" : "id", "");
-            return Optional.of(new GroupFile(
+            return Optional.of(new PartitionFile(
                     RaftGroupId.valueOf(UUID.fromString(id)),
                     list(values.getProperty("first", "")),
                     list(values.getProperty("configured", ""))));
