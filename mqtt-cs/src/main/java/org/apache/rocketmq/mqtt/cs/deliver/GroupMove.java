@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.internal.codec.PeerCodecs;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -32,15 +31,4 @@ public record GroupMove(TopicFilter filter, long id, List<Sent> unacknowledged, 
 
     /** @param isRemoved whether it has QoS 2 and has left the stored session of the group */
     public record Unsent(Delivery.Queued source, boolean isRemoved) {}
-
-    /** @param asksAgain whether the group must give the unsent messages again */
-    SharedGroup.Kept kept(boolean asksAgain) {
-        return new SharedGroup.Kept(
-                id,
-                Stream.concat(
-                                unacknowledged.stream().map(Sent::source),
-                                unsent.stream().map(Unsent::source))
-                        .toList(),
-                asksAgain ? unsent.stream().map(Unsent::source).toList() : List.of());
-    }
 }

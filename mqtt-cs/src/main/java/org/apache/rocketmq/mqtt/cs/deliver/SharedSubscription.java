@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.topic.GroupIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -427,13 +428,13 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             closed = true;
             ownMessages.close();
             waiting.clear();
-            group.moves(this, departure.kept(needsClaimOfGroup()), patience, isMoving());
+            group.moves(this, kept(departure, needsClaimOfGroup()), patience, isMoving());
         }
     }
 
     /** Continues a subscription of another gateway. To be called before it joins its group. */
     void arrived(GroupMove move) {
-        arrival = move.kept(needsClaimOfGroup());
+        arrival = kept(move, needsClaimOfGroup());
         for (GroupMove.Sent sent : move.unacknowledged()) {
             unacknowledged.put(sent.packetId(), sent.source());
             Delivery delivery = new Delivery(sent.packetId(), Qos.AT_LEAST_ONCE, false, sent.source());
@@ -515,7 +516,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     public void holderLost() {
         context.execute(() -> {
             if (!closed) {
-                group.keeps(this, unanswered(SharedGroup.Kept.NO_MOVE).kept(!awaited.isEmpty()));
+                group.keeps(this, kept(unanswered(SharedGroup.Kept.NO_MOVE), !awaited.isEmpty()));
             }
         });
     }
@@ -567,5 +568,16 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             unread.stream().filter(GroupMove.Unsent::isRemoved).forEach(each -> group.done(this, each.source()));
             group.leave(this, isMoving());
         }
+    }
+
+    /** @param asksAgain whether the group must give the unsent messages again */
+    private static SharedGroup.Kept kept(GroupMove move, boolean asksAgain) {
+        return new SharedGroup.Kept(
+                move.id(),
+                Stream.concat(
+                                move.unacknowledged().stream().map(GroupMove.Sent::source),
+                                move.unsent().stream().map(GroupMove.Unsent::source))
+                        .toList(),
+                asksAgain ? move.unsent().stream().map(GroupMove.Unsent::source).toList() : List.of());
     }
 }

@@ -14,4 +14,13 @@ public enum Death {
     Death(String text) {
         this.text = text;
     }
+
+    static Death of(GroupDispatcher.Cause cause) {
+        return switch (cause) {
+            case REJECTED -> REJECTED;
+            case EXPIRED -> EXPIRED;
+            case MAXLEN -> MAXLEN;
+            case DELIVERY_LIMIT -> DELIVERY_LIMIT;
+        };
+    }
 }

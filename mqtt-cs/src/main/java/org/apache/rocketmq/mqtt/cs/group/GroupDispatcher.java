@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
@@ -54,11 +56,22 @@ final class GroupDispatcher {
 
     private boolean hasPriorities;
     private DispatchRules rules = DispatchRules.OF_SUBSCRIPTION;
-    private OrderBy order = OrderBy.NONE;
+
+    /** Null unless the group keeps the order of the messages with the same key. */
+    private @Nullable Function<Message, String> orderKey;
+
     private boolean paused = true;
     private boolean suspended;
     private boolean isClosed;
     private long lastNumber;
+
+    /** Why a message is given up. */
+    enum Cause {
+        REJECTED,
+        EXPIRED,
+        MAXLEN,
+        DELIVERY_LIMIT
+    }
 
     /** What the dispatcher needs from the gateway. */
     interface Output {
@@ -66,7 +79,7 @@ final class GroupDispatcher {
         void finished(GroupMessage message);
 
         /** No member gets a message again. Its content is released afterwards. */
-        void givenUp(GroupMessage message, Death death);
+        void givenUp(GroupMessage message, Cause cause);
 
         /** To be answered by a call of {@link #sendToMembers} soon, once for any number of messages. */
         void sendToMembersSoon();
@@ -107,8 +120,12 @@ final class GroupDispatcher {
         rules = ofQueue;
     }
 
-    void keepOrder(OrderBy by) {
-        order = by;
+    void keepOrder(@Nullable Function<Message, String> key) {
+        orderKey = key;
+    }
+
+    private @Nullable String keyOf(PendingMessage pending) {
+        return orderKey == null ? null : orderKey.apply(pending.message.head());
     }
 
     void join(GroupMember member, boolean isStopped) {
@@ -175,7 +192,7 @@ final class GroupDispatcher {
             PendingMessage pending = unfinished.get(source);
             if (state != null && pending != null && (pending.holder == null || pending.holder.isAway)) {
                 release(pending);
-                hold(pending, order.isKept() ? order.keyOf(pending.message.head()) : null, state);
+                hold(pending, keyOf(pending), state);
                 if (again.contains(source)) {
                     state.addUnsent(pending.message);
                     output.sendToMembersSoon();
@@ -229,9 +246,9 @@ final class GroupDispatcher {
         if (reason == null) {
             done(member, source);
         } else if (reason == Reason.REJECTED) {
-            settle(member, source, Death.REJECTED);
+            settle(member, source, Cause.REJECTED);
         } else if (reason == Reason.EXPIRED) {
-            settle(member, source, Death.EXPIRED);
+            settle(member, source, Cause.EXPIRED);
         } else {
             returned(member, source, reason);
         }
@@ -241,8 +258,8 @@ final class GroupDispatcher {
         settle(member, source, null);
     }
 
-    /** @param death null if the message is done */
-    private void settle(GroupMember member, Delivery.Queued source, @Nullable Death death) {
+    /** @param cause null if the message is done */
+    private void settle(GroupMember member, Delivery.Queued source, @Nullable Cause cause) {
         PendingMessage pending = unfinished.get(source);
         MemberState state = stateOf(member);
         if (state != null) {
@@ -252,10 +269,10 @@ final class GroupDispatcher {
             if (state != null) {
                 state.done(pending, clock.getAsLong());
             }
-            if (death == null) {
+            if (cause == null) {
                 finish(pending);
             } else {
-                giveUp(pending, death);
+                giveUp(pending, cause);
             }
         }
         dispatchWaiting();
@@ -266,9 +283,9 @@ final class GroupDispatcher {
         output.finished(pending.message);
     }
 
-    void giveUp(PendingMessage pending, Death death) {
+    void giveUp(PendingMessage pending, Cause cause) {
         if (remove(pending)) {
-            output.givenUp(pending.message, death);
+            output.givenUp(pending.message, cause);
             pending.message.content().release();
         }
     }
@@ -331,7 +348,7 @@ final class GroupDispatcher {
         } else if (reason == Reason.TOO_LARGE) { // the member has counted it
             finish(pending);
         } else {
-            giveUp(pending, Death.EXPIRED);
+            giveUp(pending, Cause.EXPIRED);
         }
         dispatchWaiting();
     }
@@ -339,7 +356,7 @@ final class GroupDispatcher {
     private void putBack(PendingMessage pending, boolean wasSeen) {
         GroupMessage again = wasSeen ? rules.returned(pending.message) : pending.message;
         if (again == null) {
-            giveUp(pending, Death.DELIVERY_LIMIT);
+            giveUp(pending, Cause.DELIVERY_LIMIT);
         } else {
             pending.message = again;
             waiting.add(pending);
@@ -424,7 +441,7 @@ final class GroupDispatcher {
             return;
         }
         finishRefused();
-        boolean mayOvertake = order.isKept() || chooser.hasFixedMembers();
+        boolean mayOvertake = orderKey != null || chooser.hasFixedMembers();
         Set<String> heldKeys = new HashSet<>(0);
         Iterator<PendingMessage> all = waiting.iterator();
         boolean isFree = isAnyFree();
@@ -436,7 +453,7 @@ final class GroupDispatcher {
                 isFree = isAnyFree();
                 continue;
             }
-            String key = order.isKept() ? order.keyOf(next.message.head()) : null;
+            String key = keyOf(next);
             MemberState state = key != null && heldKeys.contains(key) ? null : choose(next, key);
             if (state != null) {
                 all.remove();
@@ -463,7 +480,7 @@ final class GroupDispatcher {
                 : List.of();
         MemberState state = inTime.isEmpty() ? null : chooser.choose(preferred(inTime), pending.message.head());
         if (state == null) {
-            giveUp(pending, Death.EXPIRED);
+            giveUp(pending, Cause.EXPIRED);
         } else {
             give(pending, null, state);
         }

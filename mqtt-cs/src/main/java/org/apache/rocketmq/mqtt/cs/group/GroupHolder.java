@@ -240,7 +240,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         Runnable join = () -> {
             boolean isStillStopped = joinStopped.remove(member);
             if (order.isKept()) {
-                dispatcher.keepOrder(order);
+                dispatcher.keepOrder(order.key());
             }
             session.joined(member, order);
             if (rules.admit(member)) {
@@ -264,7 +264,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         session = started;
         next = null;
         if (started.order().isKept()) {
-            dispatcher.keepOrder(started.order());
+            dispatcher.keepOrder(started.order().key());
         }
         GroupHandover handover = started.handover();
         if (handover != null) {
@@ -423,7 +423,8 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     }
 
     @Override
-    public void givenUp(GroupMessage message, Death death) {
+    public void givenUp(GroupMessage message, GroupDispatcher.Cause cause) {
+        Death death = Death.of(cause);
         if (session.makeDeadLetter(message, death)) {
             finishedInSecond++;
             checkUse();

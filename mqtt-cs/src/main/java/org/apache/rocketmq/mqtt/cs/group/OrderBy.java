@@ -2,8 +2,10 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.List;
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
+import org.jspecify.annotations.Nullable;
 
 /**
  * For which messages a group keeps the order.
@@ -39,8 +41,13 @@ public record OrderBy(String name) {
         return !name.isEmpty();
     }
 
-    /** Messages with the same key are delivered in their order. */
-    String keyOf(Message message) {
+    /** Messages with the same key are delivered in their order. Null if no order is kept. */
+    @Nullable
+    Function<Message, String> key() {
+        return isKept() ? this::keyOf : null;
+    }
+
+    private String keyOf(Message message) {
         if (!name.equals(TOPIC)) {
             for (UserProperty each : message.properties().userProperties()) {
                 if (each.name().equals(name)) {

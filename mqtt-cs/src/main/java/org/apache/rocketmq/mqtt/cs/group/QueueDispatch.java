@@ -87,7 +87,8 @@ final class QueueDispatch implements DispatchRules {
     public boolean review() {
         QueuePolicy policy = session.policy();
         if (waiting.earliestExpiry() != Long.MAX_VALUE) {
-            waiting.expired(session.loop.host().millis()).forEach(each -> dispatcher.giveUp(each, Death.EXPIRED));
+            waiting.expired(session.loop.host().millis())
+                    .forEach(each -> dispatcher.giveUp(each, GroupDispatcher.Cause.EXPIRED));
         }
         if (policy.limitsLength() && session.isOpen()) {
             trim(policy, session.length());
@@ -102,7 +103,7 @@ final class QueueDispatch implements DispatchRules {
                 && isTooLong(policy, unread)
                 && unread.brokers(session::hasPassed).stream().allMatch(waiting::hasAnyOf)
                 && isTooLong(policy, unread)) { // the session may have omitted messages
-            dispatcher.giveUp(waiting.oldest(), Death.MAXLEN);
+            dispatcher.giveUp(waiting.oldest(), GroupDispatcher.Cause.MAXLEN);
         }
     }
 

@@ -42,13 +42,16 @@ public record NodeServices(
         PendingWrites pendingWrites,
         ConnectionLimiter connectionLimiter,
         OverloadMonitor overload,
-        SubscribeChecks subscribeChecks,
+        Internals internals,
         Succession succession,
         SessionSurvey survey,
         Rechecks rechecks,
         NodeEvents events,
         Observation observer,
         TenantRates rates) {
+
+    /** Not public, because plug-ins must not reach these types. */
+    record Internals(SubscriptionContext.Shared subscriptions) {}
 
     /** With only what MQTT itself offers. */
     public static NodeServices of(Host host, ConnectSettings settings, Ports ports) {
@@ -99,6 +102,7 @@ public record NodeServices(
                 settings.maxSubscriptionsPerClient(),
                 PluginSessions.complete(ports.sessions()),
                 new SubscriptionMemory(Runtime.getRuntime().maxMemory() / 2));
+        SharedGroups groups = new SharedGroups(ports.peers(), ports.nodes(), ports.meters());
         return new NodeServices(
                 host,
                 settings,
@@ -116,20 +120,25 @@ public record NodeServices(
                         Formats.of(ports)::hasRetainedReferences,
                         ports.meters()),
                 registry,
-                new SharedGroups(ports.peers(), ports.nodes(), ports.meters()),
+                groups,
                 takeovers,
                 wills,
                 new LeaseWaiters(host, ports.nodes()),
                 pendingWrites,
                 connectionLimiter,
                 overload,
-                subscribeChecks,
+                new Internals(new SubscriptionContext.Shared(
+                        host, settings, ports, devices, groups, subscribeChecks, meters.subscriptions)),
                 new Succession(ports, registry, permissions, subscribeChecks, lateChecks),
                 survey,
                 Rechecks.of(registry, lateChecks, survey, devices.tenants()),
                 new NodeEvents(host, ports, registry),
                 observer,
                 new TenantRates(host, devices.quotas(), devices.tenants()));
+    }
+
+    SubscribeChecks subscribeChecks() {
+        return internals.subscriptions().checks();
     }
 
     Formats formats() {

@@ -129,10 +129,11 @@ final class Session {
         SubscriptionContext context = new SubscriptionContext(
                 connection,
                 ownership.owner(),
-                loop,
+                node.internals().subscriptions(),
+                loop::forGroups,
                 delivery,
                 writer,
-                events,
+                events.ofSubscriptions,
                 ownership.slot().claim());
         this.subscriptions = new Subscriptions(context);
         this.steps = new SubscribeSteps(context, subscriptions);
@@ -141,7 +142,7 @@ final class Session {
         if (ownership.expirySeconds == 0) {
             ownership.slot().permit.sessionEnds();
         }
-        this.subscribes = new SubscribeFlow(connection, node, steps, delivery, events, requests, onFinished);
+        this.subscribes = new SubscribeFlow(context, steps, requests, onFinished);
     }
 
     /** Whether a SUBSCRIBE must wait for the will of the client's last connection. */
@@ -432,7 +433,7 @@ final class Session {
             delivery.resumeRetries(retries, absence, SessionField.UNWANTED_COPIES.valuesIn(state));
         }
         delivery.skipSent(state);
-        delivery.countExpired(state, events::messagesExpired);
+        delivery.countExpired(state, events.ofSubscriptions::messagesExpired);
     }
 
     private void accept(boolean sessionPresent, PacketProperties answer) {

@@ -29,7 +29,7 @@ public final class SessionMeters {
     private static final Logger LOG = LoggerFactory.getLogger(SessionMeters.class);
 
     final Gauge connections;
-    final Gauge subscriptions;
+    final SubscriptionMeters subscriptions;
     final Gauge leaving;
     final Gauge waitingConnects;
     final Gauge holding;
@@ -43,8 +43,6 @@ public final class SessionMeters {
     final Counter deniedDropped;
     final Counter writeFailed;
     final Counter resumed;
-    final Counter subscriptionsRefused;
-    final Counter subscriptionsFailed;
     final Counter acks;
     final Counter left;
     final Counter arrived;
@@ -52,8 +50,6 @@ public final class SessionMeters {
     private final Counter notMoved;
     private final LogThrottle tooLarge;
     private final LogThrottle unstored;
-    private final LogThrottle delayed;
-    private final LogThrottle unsubscribed;
     private final LogThrottle unmoved;
     private final List<Counter> publishes;
     private final Map<DisconnectReason, Counter> ends = new EnumMap<>(DisconnectReason.class);
@@ -69,11 +65,9 @@ public final class SessionMeters {
     public SessionMeters(Host host, Meters meters) {
         this.tooLarge = LogThrottle.everyTenSeconds(host::nanos);
         this.unstored = LogThrottle.everyTenSeconds(host::nanos);
-        this.delayed = LogThrottle.everyTenSeconds(host::nanos);
-        this.unsubscribed = LogThrottle.everyTenSeconds(host::nanos);
         this.unmoved = LogThrottle.everyTenSeconds(host::nanos);
         connections = new Gauge(meters, "mqtt_connections");
-        subscriptions = new Gauge(meters, "mqtt_subscriptions");
+        subscriptions = new SubscriptionMeters(host, meters);
         leaving = new Gauge(meters, "mqtt_connections_leaving");
         holding = new Gauge(meters, "mqtt_connections_awaiting_will");
         waitingConnects = new Gauge(meters, "mqtt_connects_waiting");
@@ -83,8 +77,6 @@ public final class SessionMeters {
         willFailed = meters.discard("will_failed");
         overtaken = meters.discard("qos0_overtaken");
         deniedDropped = meters.discard("publish_denied");
-        subscriptionsRefused = meters.counter("mqtt_subscriptions_refused");
-        subscriptionsFailed = meters.discard("subscription_failed");
         acks = meters.counter("mqtt_acks_in");
         left = meters.counter("mqtt_moves", "result", "left");
         arrived = meters.counter("mqtt_moves", "result", "arrived");
@@ -135,23 +127,7 @@ public final class SessionMeters {
 
     /** A subscription gets no messages yet, and the gateway goes on trying. */
     public void subscriptionDelayed(ClientId client, TopicFilter filter, String cause) {
-        warn(delayed, client, filter, "subscription is delayed: " + cause);
-    }
-
-    /** The gateway gives up a subscription, and the client is not to blame. */
-    void notSubscribed(ClientId client, TopicFilter filter, String cause) {
-        warn(unsubscribed, client, filter, "not subscribed: " + cause);
-    }
-
-    private static void warn(LogThrottle throttle, ClientId client, TopicFilter filter, String text) {
-        if (throttle.isDue()) {
-            LOG.warn(
-                    "client={} filter={} {}; {} others since the last such line",
-                    LogText.of(client.value()),
-                    LogText.of(filter.value()),
-                    text,
-                    throttle.suppressed());
-        }
+        subscriptions.delayed(client, filter, cause);
     }
 
     void notStored(Message message, Throwable fault) {

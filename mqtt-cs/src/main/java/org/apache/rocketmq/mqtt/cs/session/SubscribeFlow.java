@@ -49,11 +49,11 @@ final class SubscribeFlow {
     private final ClientConnection connection;
     private final SubscribeSteps steps;
     private final SessionDelivery delivery;
-    private final SessionEvents events;
+    private final SubscriptionEvents events;
     private final PendingRequests requests;
     private final Runnable onFinished;
     private final ConnectSettings settings;
-    private final SessionMeters meters;
+    private final SubscriptionMeters meters;
     private final RetainedStore retained;
 
     /** In the order of their arrival. */
@@ -69,23 +69,16 @@ final class SubscribeFlow {
     private int lateSlices;
 
     /** @param onFinished called whenever a packet is answered and its retained messages are on their way */
-    SubscribeFlow(
-            ClientConnection connection,
-            NodeServices node,
-            SubscribeSteps steps,
-            SessionDelivery delivery,
-            SessionEvents events,
-            PendingRequests requests,
-            Runnable onFinished) {
-        this.connection = connection;
+    SubscribeFlow(SubscriptionContext context, SubscribeSteps steps, PendingRequests requests, Runnable onFinished) {
+        this.connection = context.connection();
         this.steps = steps;
-        this.delivery = delivery;
-        this.events = events;
+        this.delivery = context.delivery();
+        this.events = context.events();
         this.requests = requests;
         this.onFinished = onFinished;
-        this.settings = node.settings();
-        this.meters = node.meters();
-        this.retained = node.ports().retained();
+        this.settings = context.node().settings();
+        this.meters = context.meters();
+        this.retained = context.node().ports().retained();
     }
 
     /** Whether a SUBSCRIBE is not finished. */
@@ -247,7 +240,7 @@ final class SubscribeFlow {
         SubscriptionState first = open.get(0).subscription;
         String obstacle = first == null ? "earlier packets of the client are not finished" : first.obstacle();
         if (waits < MAX_WAITS) {
-            meters.subscriptionDelayed(connection.client().id(), filter, obstacle);
+            meters.delayed(connection.client().id(), filter, obstacle);
             await(pending, waits + 1);
             return;
         }

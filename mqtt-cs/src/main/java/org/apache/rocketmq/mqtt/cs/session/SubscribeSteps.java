@@ -174,7 +174,7 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
                 Objects.requireNonNull(ReplayFilter.of(subscription.filter)).topics();
         subscription.step = NO_START_POINT;
         call(
-                () -> context.loop().node().devices().replays().start(topics, start),
+                () -> context.node().devices().replays().start(topics, start),
                 from -> replay(subscription, from),
                 fault -> {
                     if (GatewayException.of(fault).category() == Category.REFUSED) {
@@ -197,7 +197,7 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
                 return;
             }
             subscription.replay = source;
-            context.meters().subscriptions.up();
+            context.meters().active.up();
         }
         store(subscription, from.stored(), () -> subscriptions.decideAll(subscription, SUCCESS));
     }
@@ -238,7 +238,7 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
     void join(SubscriptionState subscription, OrderBy order, Consumer<Throwable> onFailure) {
         GroupName name = Objects.requireNonNull(GroupName.of(subscription.filter)); // SubscribeChecks has checked it
         LocalGroup group =
-                context.loop().node().groups().open(name, context.loop().forGroups());
+                context.node().groups().open(name, context.forGroups().get());
         context.events().joinsGroup(subscription.filter);
         SharedSubscription joining = context.delivery().share(group, subscription.wanted);
         if (!subscription.waiting.isEmpty()) {
@@ -258,7 +258,7 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
                     if (!subscription.ended) {
                         subscription.share = joining;
                         joining.grant(subscription.wanted);
-                        context.meters().subscriptions.up();
+                        context.meters().active.up();
                     }
                     if (!subscription.waiting.isEmpty()) {
                         store(subscription, StartPoint.EARLIEST, () -> subscriptions.decideAll(subscription, SUCCESS));
@@ -313,7 +313,7 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
                 failed(subscription, e, () -> deliver(subscription, from));
                 return;
             }
-            context.meters().subscriptions.up();
+            context.meters().active.up();
         }
         store(subscription, from, () -> finish(subscription));
     }

@@ -1,13 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.port.SessionRoutes;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
+import org.apache.rocketmq.mqtt.cs.group.GroupServices;
+import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
 import org.apache.rocketmq.mqtt.cs.session.connection.ConnectedClient;
@@ -16,18 +23,29 @@ import org.apache.rocketmq.mqtt.cs.session.connection.ConnectedClient;
 record SubscriptionContext(
         ClientConnection connection,
         SessionOwner owner,
-        EventLoopServices loop,
+        Shared node,
+        Supplier<GroupServices> forGroups,
         SessionDelivery delivery,
         SessionWriter writer,
-        SessionEvents events,
+        SubscriptionEvents events,
         Claim claim) {
 
+    /** What the subscriptions of all clients of a gateway share. Safe for any thread. */
+    record Shared(
+            Host host,
+            ConnectSettings settings,
+            Ports ports,
+            DevicePorts devices,
+            SharedGroups groups,
+            SubscribeChecks checks,
+            SubscriptionMeters meters) {}
+
     LightQueues queues() {
-        return loop.node().ports().queues();
+        return node.ports().queues();
     }
 
     RouteTable routes() {
-        return loop.node().ports().routes();
+        return node.ports().routes();
     }
 
     /** Where the session adds and removes its routes. */
@@ -36,15 +54,15 @@ record SubscriptionContext(
     }
 
     SubscribeChecks checks() {
-        return loop.node().subscribeChecks();
+        return node.checks();
     }
 
-    SessionMeters meters() {
-        return loop.node().meters();
+    SubscriptionMeters meters() {
+        return node.meters();
     }
 
     Quotas quotas() {
-        return loop.node().devices().quotas();
+        return node.devices().quotas();
     }
 
     ConnectedClient client() {

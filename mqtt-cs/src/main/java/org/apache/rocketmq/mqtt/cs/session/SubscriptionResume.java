@@ -123,7 +123,7 @@ final class SubscriptionResume {
             subscription.replay.resume(state.inflight());
             context.quotas()
                     .adopt(QuotaKind.REPLAYS, filter.value(), context.client().id());
-            context.meters().subscriptions.up();
+            context.meters().active.up();
             return;
         }
         subscription.delivery = gradual == null
@@ -131,7 +131,7 @@ final class SubscriptionResume {
                 : gradual.add(queue, from, absence, qos, () -> addMissingRoute(subscription));
         subscription.delivery.grant(subscription.wanted);
         subscriptions.restrict(subscription);
-        context.meters().subscriptions.up();
+        context.meters().active.up();
         subscription.routed = routed.remove(filter);
         if (!subscription.routed) {
             subscription.delivery.awaitRoute();
@@ -150,7 +150,7 @@ final class SubscriptionResume {
                             added -> subscriptions.routeAdded(subscription),
                             fault -> {
                                 context.meters()
-                                        .subscriptionDelayed(
+                                        .delayed(
                                                 context.client().id(),
                                                 subscription.filter,
                                                 "it has no route yet: " + GatewayException.plainText(fault));

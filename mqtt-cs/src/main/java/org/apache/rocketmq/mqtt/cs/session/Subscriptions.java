@@ -106,7 +106,7 @@ final class Subscriptions {
     /** Unless the rules allow the whole filter, they are asked about each message. A new right opens no older ones. */
     void restrict(SubscriptionState subscription) {
         if (subscription.delivery != null) {
-            Permissions permissions = context.loop().node().permissions();
+            Permissions permissions = context.checks().permissions();
             Qos qos = subscription.wanted.qos();
             Person person = context.client().person();
             boolean isWhole = permissions.maySubscribe(person, subscription.filter, qos);
@@ -143,7 +143,7 @@ final class Subscriptions {
     /** Whether the client may get a message that it was sent before, perhaps with other rights. */
     boolean mayRepeat(TopicName topic, Qos qos, boolean isReplayed) {
         Person person = context.client().person();
-        Permissions permissions = context.loop().node().permissions();
+        Permissions permissions = context.checks().permissions();
         TopicFilter exact = TopicFilter.exactly(topic);
         return isForOwnQueue(topic, person.client())
                 || person.client().equals(topic.addressee())
@@ -186,7 +186,7 @@ final class Subscriptions {
             return; // a later filter of the packet has withdrawn it
         }
         if (result != SUCCESS) {
-            context.meters().subscriptionsRefused.increment();
+            context.meters().refused.increment();
         }
         request.decide(result);
     }
@@ -231,8 +231,7 @@ final class Subscriptions {
                         .add(subscription.change(
                                 context.queues(),
                                 subscription.unfinishedStart(
-                                        context.queues(),
-                                        context.loop().node().host().millis())));
+                                        context.queues(), context.node().host().millis())));
                 if (!subscription.isDelivering()
                         && !subscription.filter.isShared()
                         && subscription.replayFrom == null) {
@@ -350,7 +349,7 @@ final class Subscriptions {
             context.delivery().endReplay(subscription.replay);
         }
         if (subscription.isDelivering()) {
-            context.meters().subscriptions.down();
+            context.meters().active.down();
         }
         removeRoute(subscription);
     }

@@ -57,8 +57,8 @@ final class GroupDispatcherTest {
         }
 
         @Override
-        public void givenUp(GroupMessage message, Death death) {
-            expired += death == Death.EXPIRED ? 1 : 0;
+        public void givenUp(GroupMessage message, GroupDispatcher.Cause cause) {
+            expired += cause == GroupDispatcher.Cause.EXPIRED ? 1 : 0;
             finished.add(message);
         }
 
@@ -225,7 +225,7 @@ final class GroupDispatcherTest {
     @Test
     void aTopicStaysWithItsMemberWhileMessagesAreUnfinished() {
         GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
-        dispatcher.keepOrder(new OrderBy(OrderBy.TOPIC));
+        dispatcher.keepOrder(message -> message.topic().value());
         Member one = join(dispatcher, "one", 2);
         dispatch(dispatcher, "a", "a", "a");
         Member two = join(dispatcher, "two", 2);
@@ -274,7 +274,7 @@ final class GroupDispatcherTest {
     @Test
     void anOrderedGroupDoesNotGiveARefusedMessageToTheSameMemberAgain() {
         GroupDispatcher dispatcher = dispatcher(Distribution.ROUND_ROBIN);
-        dispatcher.keepOrder(new OrderBy(OrderBy.TOPIC));
+        dispatcher.keepOrder(message -> message.topic().value());
         Member small = join(dispatcher, "small", 9);
         Member large = join(dispatcher, "large", 9);
         dispatch(dispatcher, "a", "a");
@@ -294,7 +294,7 @@ final class GroupDispatcherTest {
         Random random = new Random(14);
         for (int run = 0; run < 50; run++) {
             GroupDispatcher dispatcher = dispatcher(distribution);
-            dispatcher.keepOrder(new OrderBy(OrderBy.TOPIC));
+            dispatcher.keepOrder(message -> message.topic().value());
             finished.clear();
             lastOffset = 0;
             List<Member> members = new ArrayList<>();
