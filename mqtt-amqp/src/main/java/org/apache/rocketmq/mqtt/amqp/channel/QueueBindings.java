@@ -14,8 +14,8 @@ import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
 import org.apache.rocketmq.mqtt.common.internal.queue.BindingGraph;
 import org.apache.rocketmq.mqtt.common.internal.queue.NamedQueues.Status;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
-import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
-import org.apache.rocketmq.mqtt.cs.group.QueueRequest;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer.Result;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,7 +9,7 @@ import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
 import org.apache.rocketmq.mqtt.common.internal.queue.NamedQueues;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
-import org.apache.rocketmq.mqtt.cs.group.QueueRequest;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 
 /** Answers the methods of the class {@code queue}, and remembers the queue that the channel declared last. */
 final class QueueFlow {

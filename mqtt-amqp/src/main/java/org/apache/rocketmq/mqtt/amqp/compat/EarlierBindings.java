@@ -7,7 +7,7 @@ import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.compat.Formats;
-import org.apache.rocketmq.mqtt.cs.group.QueueRequest;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 
 /** Bindings for gateways of earlier releases, which know only filters, and change one at a time. */
 public final class EarlierBindings {

@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 import org.apache.rocketmq.mqtt.cs.Slices;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.DeliveryMemory;
 
 /**
  * Ends the delivery to a connection at one gateway, and continues it at the next. Messages stay in flight, so a move does

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
 
 /**
  * Resumes the subscriptions of a large session. Each asks the brokers for missed messages, and the requests of other

@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Expiry;
 import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
 
 /**

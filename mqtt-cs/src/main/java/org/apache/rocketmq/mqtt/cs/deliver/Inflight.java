@@ -19,6 +19,8 @@ import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Delivery.Source;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.Gauge;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.DeliveryMemory;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.Fingerprint;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,6 +14,8 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.deliver.AckTimeouts.Wait;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.DeliveryMemory;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.AckListener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

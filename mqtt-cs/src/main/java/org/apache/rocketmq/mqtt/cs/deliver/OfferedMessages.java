@@ -14,6 +14,8 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Expiry;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**

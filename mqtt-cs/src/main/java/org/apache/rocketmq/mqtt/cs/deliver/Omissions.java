@@ -14,6 +14,10 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Expiry;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Outlet;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which messages the receiver of a session does not get, counts them and reports them. Event loop only. */

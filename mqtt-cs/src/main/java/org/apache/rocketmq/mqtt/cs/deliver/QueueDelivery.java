@@ -17,6 +17,8 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Expiry;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.position.PositionHeap;
 import org.apache.rocketmq.mqtt.cs.deliver.position.SentAhead;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;

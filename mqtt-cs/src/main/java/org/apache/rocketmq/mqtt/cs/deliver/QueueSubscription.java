@@ -31,6 +31,9 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.RetainedDeduplicator;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Expiry;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,6 +12,8 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.DeliveryMemory;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.RetainedDeduplicator;
 import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
 import org.jspecify.annotations.Nullable;
 

@@ -9,6 +9,7 @@ import java.util.concurrent.Future;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.cs.Timers;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.Fingerprint;
 import org.apache.rocketmq.mqtt.cs.deliver.position.SentAhead;
 import org.jspecify.annotations.Nullable;
 

@@ -36,7 +36,7 @@ public interface SharedGroup {
     /**
      * The messages that a member has not answered.
      *
-     * @param move see {@link GroupMove#id}; {@link #NO_MOVE} if the member stays where it is
+     * @param move see {@code GroupMove.id}; {@link #NO_MOVE} if the member stays where it is
      * @param again those of the messages that it must be given again
      */
     record Kept(long move, List<Delivery.Queued> messages, List<Delivery.Queued> again) {

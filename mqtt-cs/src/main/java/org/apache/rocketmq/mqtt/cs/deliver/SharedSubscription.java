@@ -31,6 +31,9 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.GroupMove;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Expiry;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.memory.KeptMessages;
 import org.jspecify.annotations.Nullable;
 

@@ -9,6 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.GroupMove;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.AckListener;
 
 /** The shared subscriptions of one session, with those that ended while messages were in flight. Event loop only. */
 final class SharedSubscriptions implements AckListener {

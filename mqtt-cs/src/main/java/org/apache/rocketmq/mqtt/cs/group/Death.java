@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
+import org.apache.rocketmq.mqtt.cs.group.dispatch.GroupDispatcher;
+
 /** Why a group gives a message up that no member has acknowledged. Sessions store the names. */
 public enum Death {
     REJECTED("rejected by an AMQP consumer"),

@@ -16,13 +16,15 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
-import org.apache.rocketmq.mqtt.cs.deliver.Absence;
-import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMemory;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
-import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
-import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.DeliveryMemory;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
 import org.apache.rocketmq.mqtt.cs.group.GroupFields.Flag;
+import org.apache.rocketmq.mqtt.cs.group.dispatch.GroupHandover;
+import org.apache.rocketmq.mqtt.cs.group.dispatch.PendingMessage;
 import org.jspecify.annotations.Nullable;
 
 /** The session of a shared subscription: it reads one filter, and expires after its members. Event loop only. */

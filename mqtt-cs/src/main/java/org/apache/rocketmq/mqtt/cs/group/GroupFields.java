@@ -14,7 +14,8 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
-import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMemory;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.DeliveryMemory;
+import org.apache.rocketmq.mqtt.cs.group.dispatch.GroupHandover;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -27,6 +27,11 @@ import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
+import org.apache.rocketmq.mqtt.cs.group.dispatch.ExpectedMembers;
+import org.apache.rocketmq.mqtt.cs.group.dispatch.GroupDispatcher;
+import org.apache.rocketmq.mqtt.cs.group.dispatch.GroupHandover;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 import org.jspecify.annotations.Nullable;
 
 /**

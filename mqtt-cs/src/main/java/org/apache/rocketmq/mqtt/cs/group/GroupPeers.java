@@ -11,6 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
+import org.apache.rocketmq.mqtt.cs.group.request.GroupAnswer;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
 import org.jspecify.annotations.Nullable;
 
 /** Asks other gateways about groups, and limits the messages that are on the way to them. Safe for any thread. */

@@ -20,9 +20,12 @@ import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Peers;
-import org.apache.rocketmq.mqtt.cs.deliver.GroupMove;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.GroupMove;
+import org.apache.rocketmq.mqtt.cs.group.request.GroupAnswer;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 
 /** The bytes of a {@link GroupCall} and its answer. Gateways of different releases exchange them during an upgrade. */
 final class GroupProtocol {

@@ -4,6 +4,8 @@ package org.apache.rocketmq.mqtt.cs.group;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 
 /** What a named queue adds to the holder of a group. The defaults are those of a shared subscription. Event loop only. */
 interface GroupRules {

@@ -38,7 +38,7 @@ public record GroupServices(
         return executor.ticker().nanoTime();
     }
 
-    /** Whether all gateways know moves and a {@link GroupHandover}. */
+    /** Whether all gateways know moves and a {@code GroupHandover}. */
     boolean canHandOver() {
         return PluginSessions.complete(ports.sessions()).canPark();
     }

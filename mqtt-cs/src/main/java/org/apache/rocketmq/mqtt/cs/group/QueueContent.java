@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 
 /**
  * Decides which entries of its light queues are messages of a named queue. Immutable.

@@ -7,8 +7,8 @@ import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
 import org.apache.rocketmq.mqtt.common.internal.backlog.QueueBacklog;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
-import org.apache.rocketmq.mqtt.cs.deliver.Expiry;
-import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Expiry;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 
 /**
  * Counts the messages of a named queue by reading them, since only their content may tell whether they belong to it.

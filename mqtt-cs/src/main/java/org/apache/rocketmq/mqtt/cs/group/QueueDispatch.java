@@ -10,6 +10,10 @@ import org.apache.rocketmq.mqtt.common.internal.queue.QueuePolicy;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.group.dispatch.DispatchRules;
+import org.apache.rocketmq.mqtt.cs.group.dispatch.GroupDispatcher;
+import org.apache.rocketmq.mqtt.cs.group.dispatch.MemberState;
+import org.apache.rocketmq.mqtt.cs.group.dispatch.WaitingMessages;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,6 +10,8 @@ import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.compat.Formats;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 
 /** Makes each request of an operator as a member of the queue that leaves after the answer. Any thread. */
 public record QueueOperations(SharedGroups groups, GroupServices loop) implements NamedQueues {

@@ -14,13 +14,13 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.PortCall;
-import org.apache.rocketmq.mqtt.cs.deliver.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
-import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
-import org.apache.rocketmq.mqtt.cs.deliver.Outlet;
 import org.apache.rocketmq.mqtt.cs.deliver.QueueSubscription;
-import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Outlet;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 
 /** Reads the messages that the session of a named queue has not taken, without moving it. Event loop only. */

@@ -24,7 +24,10 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
-import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
+import org.apache.rocketmq.mqtt.cs.group.dispatch.GroupDispatcher;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer.Result;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 
 /**
  * Answers the requests of the members of a named queue, one after another, at the gateway that holds it. Each member has

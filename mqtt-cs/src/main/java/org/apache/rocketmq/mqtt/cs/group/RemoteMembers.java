@@ -16,6 +16,8 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.group.GroupCall.Answer;
+import org.apache.rocketmq.mqtt.cs.group.dispatch.GroupDispatcher;
+import org.apache.rocketmq.mqtt.cs.group.request.GroupAnswer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.cs.session.publish.PublishRate;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionState;
 import org.jspecify.annotations.Nullable;
 
 /** What operators see of a connected client, in any protocol. Its event loop only, except for {@link #person}. */

@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.cs.persist.UnwrittenChanges;
 import org.apache.rocketmq.mqtt.cs.session.publish.MessageHold;
 import org.apache.rocketmq.mqtt.cs.session.publish.PublishPermit;
 import org.jspecify.annotations.Nullable;

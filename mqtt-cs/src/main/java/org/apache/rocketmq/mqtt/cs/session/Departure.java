@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMove;
 import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
 import org.apache.rocketmq.mqtt.cs.session.connection.Ticket;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionState;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -36,6 +36,7 @@ import org.apache.rocketmq.mqtt.cs.access.RuleChange;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
 import org.apache.rocketmq.mqtt.cs.session.publish.PublishRate;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionState;
 import org.jspecify.annotations.Nullable;
 
 /**

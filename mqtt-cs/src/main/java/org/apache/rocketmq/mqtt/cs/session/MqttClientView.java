@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.apache.rocketmq.mqtt.cs.session.connection.ConnectedClient;
 import org.apache.rocketmq.mqtt.cs.session.publish.PublishRate;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionState;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the session of an MQTT client to operators. */

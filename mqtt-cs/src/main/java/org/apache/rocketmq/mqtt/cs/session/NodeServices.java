@@ -21,6 +21,9 @@ import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
 import org.apache.rocketmq.mqtt.cs.guard.TenantRates;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 import org.apache.rocketmq.mqtt.cs.session.publish.LeaseWaiters;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscribeChecks;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionContext;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionMemory;
 
 /** What the sessions of a node share. Safe for any thread. */
 public record NodeServices(

@@ -34,9 +34,9 @@ import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
 import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
-import org.apache.rocketmq.mqtt.cs.deliver.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMove;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.SessionOwnership.Owned;
 import org.apache.rocketmq.mqtt.cs.session.connection.AckFlow;
@@ -46,6 +46,14 @@ import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
 import org.apache.rocketmq.mqtt.cs.session.connection.PendingRequests;
 import org.apache.rocketmq.mqtt.cs.session.connection.Ticket;
 import org.apache.rocketmq.mqtt.cs.session.publish.MessageHold;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscribeFlow;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscribeSteps;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionContext;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionMemory;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionResume;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionState;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.Subscriptions;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.UnsubscribeFlow;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -17,6 +17,8 @@ import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
 import org.apache.rocketmq.mqtt.cs.session.connection.ConnectedClient;
 import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
 import org.apache.rocketmq.mqtt.cs.session.connection.Ticket;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionEvents;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionState;
 
 /** Reports what happens to one session. Creates no events while they are not used. Event loop only. */
 final class SessionEvents {

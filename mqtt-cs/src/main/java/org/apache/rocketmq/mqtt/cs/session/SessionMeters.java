@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.cs.Gauge;
 import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionMeters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -37,6 +37,8 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.cs.persist.LastChanges;
+import org.apache.rocketmq.mqtt.cs.persist.UnwrittenChanges;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.apache.rocketmq.mqtt.cs.session.connection.BrokenLinks;
 import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;

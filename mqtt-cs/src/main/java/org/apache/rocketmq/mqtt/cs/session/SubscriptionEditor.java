@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionState;
 
 /**
  * Changes subscriptions for an operator. A client that is connected to this node keeps its connection; for others, the

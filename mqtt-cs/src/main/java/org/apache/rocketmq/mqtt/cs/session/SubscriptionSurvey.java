@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.SharedSubscription;
 import org.apache.rocketmq.mqtt.cs.group.GroupName;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
 import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionState;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the subscriptions of this node to operators. Costs nothing while it is not used. */

@@ -35,6 +35,7 @@ import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.access.Permissions.Right;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscribeChecks;
 
 /**
  * Decides whether a login may resume, replace or end the session of another login: only if it has the rights to the

@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.apache.rocketmq.mqtt.cs.group.GroupCall.Answer;
 import org.apache.rocketmq.mqtt.cs.group.GroupCall.Entry;
+import org.apache.rocketmq.mqtt.cs.group.request.GroupAnswer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 import org.junit.jupiter.api.Test;
 
 final class LimitedQueueTest extends QueueTestBase {

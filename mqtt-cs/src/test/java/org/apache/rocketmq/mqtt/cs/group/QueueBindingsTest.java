@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer.Result;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 import org.junit.jupiter.api.Test;
 
 /** Bindings with conditions, and links between the exchanges before a queue. */

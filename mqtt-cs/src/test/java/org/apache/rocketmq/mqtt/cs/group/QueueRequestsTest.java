@@ -14,7 +14,9 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.InMemoryQueue;
-import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer.Result;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 import org.junit.jupiter.api.Test;
 
 /** Requests from a gateway that does not hold the queue. */

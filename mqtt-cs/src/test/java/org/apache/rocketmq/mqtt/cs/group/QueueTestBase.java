@@ -28,7 +28,9 @@ import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
-import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer.Result;
+import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 import org.junit.jupiter.api.AfterEach;
 
 /** Three gateways with one named queue. The gateway of its first member holds it. */

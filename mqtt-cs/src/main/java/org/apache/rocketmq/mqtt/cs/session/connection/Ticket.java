@@ -19,7 +19,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 import org.apache.rocketmq.mqtt.cs.codec.Dialect;
 import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
 import org.apache.rocketmq.mqtt.cs.codec.Property;
-import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMemory;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.DeliveryMemory;
 import org.jspecify.annotations.Nullable;
 
 /**

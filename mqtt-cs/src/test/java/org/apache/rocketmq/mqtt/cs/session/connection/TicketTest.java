@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.common.port.LoginRules;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.cs.codec.Dialect;
 import org.apache.rocketmq.mqtt.cs.codec.Property;
-import org.apache.rocketmq.mqtt.cs.deliver.FullMemory;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.FullMemory;
 import org.junit.jupiter.api.Test;
 
 /** In an upgrade, tickets pass between releases in both directions. The recorded bytes must never change. */

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver.memory;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The time between two connections of a session. It ends where the logs of the brokers ended when the client connected
+ * again. The last gateway may have delivered messages from before, and not have stored this. Event loop only.
+ */
+public final class Absence {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Absence.class);
+
+    private final Host host;
+    private final LightQueues queues;
+    private final SessionOwner owner;
+    private final long sinceNanos;
+    private StartPoint end = StartPoint.EARLIEST;
+    /** Also has the answers that came after the CONNACK, and are therefore behind the end. */
+    private StartPoint latestEnd = StartPoint.EARLIEST;
+
+    private long endMillis;
+    private boolean asking;
+
+    /** To be created after the last connection of the session was closed. */
+    public Absence(Host host, LightQueues queues, SessionOwner owner) {
+        this.host = host;
+        this.sinceNanos = host.nanos();
+        this.queues = queues;
+        this.owner = owner;
+    }
+
+    /** The absence before a connection that has moved to this gateway. It has ended already. */
+    public Absence(Host host, LightQueues queues, SessionOwner owner, DeliveryMemory.AbsenceEnd memory) {
+        this(host, queues, owner);
+        this.end = memory.end();
+        this.latestEnd = memory.latestEnd();
+        this.endMillis = memory.millis();
+    }
+
+    public DeliveryMemory.AbsenceEnd memory() {
+        return new DeliveryMemory.AbsenceEnd(end, latestEnd, endMillis);
+    }
+
+    /** To be called once, before the client gets its CONNACK. One of the callbacks runs on the event loop. */
+    public void end(Runnable onEnd, Consumer<Throwable> onFailure) {
+        PortCall.call(
+                owner,
+                () -> queues.currentPoint(sinceNanos),
+                now -> {
+                    end = now;
+                    latestEnd = now;
+                    endMillis = host.millis();
+                    onEnd.run();
+                },
+                onFailure);
+    }
+
+    /** Whether a message may have been stored before the client connected again. */
+    public boolean mayInclude(StoredMessage message, String broker) {
+        if (end.at(broker) != StartPoint.UNKNOWN) {
+            return message.commitLogOffset() < end.at(broker);
+        }
+        if (latestEnd.at(broker) == StartPoint.UNKNOWN) {
+            complete(queues.pointSince(sinceNanos)); // the broker may have answered later
+            if (latestEnd.at(broker) == StartPoint.UNKNOWN) {
+                askAgain();
+            }
+        }
+        // The broker was slow, so the time decides. Its late answer limits the effect of a clock that is behind.
+        return message.storedAtMillis() <= endMillis && message.commitLogOffset() < latestEnd.at(broker);
+    }
+
+    /** Where the log of a broker ended; {@link StartPoint#UNKNOWN} if the broker has not told it in time. */
+    public long end(String broker) {
+        return end.at(broker);
+    }
+
+    /** It {@linkplain #mayInclude may include} the messages before this log position, up to {@link #latestMillis}. */
+    public long latestEnd(String broker) {
+        return latestEnd.at(broker);
+    }
+
+    public long latestMillis(String broker) {
+        return end.at(broker) == StartPoint.UNKNOWN ? endMillis : Long.MAX_VALUE;
+    }
+
+    private void complete(StartPoint now) {
+        Map<String, Long> positions = new HashMap<>(latestEnd.marks());
+        positions.replaceAll((broker, position) -> position == StartPoint.UNKNOWN ? now.at(broker) : position);
+        latestEnd = new StartPoint(positions);
+    }
+
+    private void askAgain() {
+        if (asking) {
+            return;
+        }
+        asking = true;
+        PortCall.call(
+                owner,
+                () -> queues.currentPoint(sinceNanos),
+                now -> {
+                    asking = false;
+                    complete(now);
+                },
+                fault -> {
+                    asking = false;
+                    LOG.debug("the ends of the logs are not known yet", fault);
+                });
+    }
+}
