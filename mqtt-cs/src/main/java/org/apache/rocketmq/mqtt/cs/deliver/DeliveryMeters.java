@@ -2,7 +2,9 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -21,13 +23,7 @@ public final class DeliveryMeters {
     final Counter replayWaits;
     final Counter expiredAtBroker;
     final Counter retainedReplaced;
-    private final Counter missedWhileAway;
     public final Counter expired;
-    private final Counter tooOld;
-    private final Counter tooMany;
-    private final Counter superseded;
-    private final Counter tooLarge;
-    private final Counter denied;
     final Counter withheld;
     final Counter redelivered;
     final Counter movedToRetryQueue;
@@ -51,6 +47,7 @@ public final class DeliveryMeters {
     final Gauge cursorsBehind;
     final Gauge inflight;
     private final List<Counter> delivered;
+    private final Map<Omission, Counter> omitted = new EnumMap<>(Omission.class);
 
     /** @deprecated use the constructor that takes a host */
     @Deprecated
@@ -67,13 +64,7 @@ public final class DeliveryMeters {
         beforeStored = meters.counter("mqtt_deliver_before_entry");
         expiredAtBroker = meters.discard("expired_at_broker");
         retainedReplaced = meters.discard("retained_replaced");
-        missedWhileAway = meters.discard("qos0_while_away");
         expired = meters.discard("message_expired");
-        tooOld = meters.discard("backlog_max_age");
-        tooMany = meters.discard("backlog_max_messages");
-        superseded = meters.discard("backlog_latest_only");
-        tooLarge = meters.discard("larger_than_client_accepts");
-        denied = meters.discard("no_longer_allowed");
         withheld = meters.counter("mqtt_withheld");
         redelivered = meters.counter("mqtt_redeliver");
         movedToRetryQueue = meters.counter("mqtt_set_aside");
@@ -98,6 +89,21 @@ public final class DeliveryMeters {
         delivered = Arrays.stream(Qos.values())
                 .map(qos -> meters.counter("mqtt_deliver", "qos", Integer.toString(qos.level())))
                 .toList();
+        for (Omission why : Omission.values()) {
+            Counter counter = switch (why) {
+                case EXPIRED -> expired;
+                case STORED_WHILE_AWAY, AWAY_AT_QOS_0 -> meters.discard("qos0_while_away");
+                case LARGER_THAN_ACCEPTED -> meters.discard("larger_than_client_accepts");
+                case TOO_OLD -> meters.discard("backlog_max_age");
+                case TOO_MANY -> meters.discard("backlog_max_messages");
+                case SUPERSEDED -> meters.discard("backlog_latest_only");
+                case DENIED -> meters.discard("no_longer_allowed");
+                case NOT_REPEATED, RETAINED_INSTEAD, OWN, REFUSED -> null;
+            };
+            if (counter != null) {
+                omitted.put(why, counter);
+            }
+        }
     }
 
     public Counter delivered(Qos qos) {
@@ -106,16 +112,7 @@ public final class DeliveryMeters {
 
     /** Counts omitted messages, unless the receiver does not miss them, or they are counted elsewhere. */
     void count(Omission why, long messages) {
-        Counter counter = switch (why) {
-            case EXPIRED -> expired;
-            case STORED_WHILE_AWAY, AWAY_AT_QOS_0 -> missedWhileAway;
-            case LARGER_THAN_ACCEPTED -> tooLarge;
-            case TOO_OLD -> tooOld;
-            case TOO_MANY -> tooMany;
-            case SUPERSEDED -> superseded;
-            case DENIED -> denied;
-            case NOT_REPEATED, RETAINED_INSTEAD, OWN, REFUSED -> null;
-        };
+        Counter counter = omitted.get(why);
         if (counter != null) {
             counter.add(messages);
         }
