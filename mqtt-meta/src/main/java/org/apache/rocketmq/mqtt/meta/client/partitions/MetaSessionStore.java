@@ -27,11 +27,9 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
-import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -43,6 +41,7 @@ import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.command.SessionParts;
+import org.apache.rocketmq.mqtt.meta.compat.EarlierMembers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,25 +51,26 @@ public final class MetaSessionStore implements Sessions {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaSessionStore.class);
 
-    private final Groups groups;
+    private final Partitions partitions;
     private final ClaimSender claims;
-    private final Nodes nodes;
+    private final EarlierMembers members;
     private final String node;
     private final NodeLease lease;
     private final TakenMessages taken;
     private final List<Runnable> losses = new CopyOnWriteArrayList<>();
 
-    public MetaSessionStore(Groups groups, SessionMover mover, Nodes nodes, NodeLease lease, Scheduler scheduler) {
+    public MetaSessionStore(
+            Partitions partitions, SessionMover mover, String node, NodeLease lease, Scheduler scheduler) {
         this.lease = lease;
-        this.groups = groups;
-        this.nodes = nodes;
-        this.node = nodes.self();
-        this.claims = new ClaimSender(groups, mover, node, scheduler);
-        this.taken = new TakenMessages(groups.root().meta(), this::writeTaken, scheduler);
+        this.partitions = partitions;
+        this.members = partitions.root().meta().members();
+        this.node = node;
+        this.claims = new ClaimSender(partitions, mover, node, scheduler);
+        this.taken = new TakenMessages(partitions.root().meta(), this::writeTaken, scheduler);
     }
 
     private MetaOperations metaOf(Claim claim) {
-        return groups.of(claim).meta();
+        return partitions.of(claim).meta();
     }
 
     @Override
@@ -92,11 +92,9 @@ public final class MetaSessionStore implements Sessions {
     @Override
     public CompletionStage<Answer> claim(
             ClaimRequest request, Person holder, long approvedEpoch, BooleanSupplier isWanted) {
-        Command.ClaimSession plain = commandOf(request);
-        CompletionStage<Outcome> sent =
-                claims.claim(nodes.allSupport(Feature.FLEETS) ? plain.by(holder, approvedEpoch) : plain, isWanted);
+        CompletionStage<Outcome> sent = claims.claim(commandOf(request).by(holder, approvedEpoch), isWanted);
         return sent.thenCompose(outcome -> outcome.result() instanceof Result.Occupied other
-                ? new PartReader(groups)
+                ? new PartReader(partitions)
                         .complete(other.session().state(), other.parts())
                         .<Answer>thenApply(other.session()::with)
                 : claimed(request.client(), sent)
@@ -135,7 +133,7 @@ public final class MetaSessionStore implements Sessions {
                         .exceptionallyCompose(fault -> giveUp(claimed.outcome(), fault))
                         .thenCompose(here -> withTaken(claimed.outcome()));
             }
-            groups.root().meta().checkLimits(outcome.result());
+            partitions.root().meta().checkLimits(outcome.result());
             if (outcome.result() instanceof Result.Moving) {
                 return CompletableFuture.failedStage(
                         new GatewayException(Category.RETRY, client + " is moving to another gateway; try again"));
@@ -160,7 +158,7 @@ public final class MetaSessionStore implements Sessions {
     private <T> CompletionStage<T> giveUp(Claimed claimed, Throwable fault) {
         CompletionStage<Void> unused = release(claimed.claim(), List.of());
         if (claimed.overtaken() != null) {
-            groups.of(claimed.claim()).wills().report(claimed.overtaken());
+            partitions.of(claimed.claim()).wills().report(claimed.overtaken());
         }
         return CompletableFuture.failedStage(fault);
     }
@@ -186,18 +184,18 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public Pack newPack() {
-        if (!nodes.allSupport(Feature.FLEETS)) {
+        if (!members.hasFormat4()) {
             return this::writeTaken;
         }
-        ProgressPack[] packs = new ProgressPack[groups.size()];
+        ProgressPack[] packs = new ProgressPack[partitions.size()];
         return new Pack() {
             @Override
             public CompletionStage<Set<Integer>> write(Claim claim, List<SessionChange> changes) {
-                GroupClient group = groups.of(claim);
-                if (packs[group.number()] == null) {
-                    packs[group.number()] = new ProgressPack(group.meta(), MetaSessionStore.this);
+                PartitionClient partition = partitions.of(claim);
+                if (packs[partition.number()] == null) {
+                    packs[partition.number()] = new ProgressPack(partition.meta(), MetaSessionStore.this);
                 }
-                return packs[group.number()].write(claim, changes);
+                return packs[partition.number()].write(claim, changes);
             }
 
             @Override
@@ -216,7 +214,8 @@ public final class MetaSessionStore implements Sessions {
         if (all.stream().noneMatch(SessionChange.Subscribed.class::isInstance)) {
             return meta.done(new Command.WriteSession(claim, all)).thenApply(MetaSessionStore::notTaken);
         }
-        return groups.of(claim)
+        return partitions
+                .of(claim)
                 .routes()
                 .addWith(
                         routesOf(all),
@@ -229,15 +228,15 @@ public final class MetaSessionStore implements Sessions {
 
     /**
      * The filters for which this node will need a route. That of a shared subscription belongs to its group, and that of
-     * a queue's mark must end with the mark.
+     * a queue's pseudo filter must end with the filter.
      */
     private List<TopicFilter> routesOf(List<SessionChange> changes) {
         List<TopicFilter> filters = new ArrayList<>(1);
-        if (nodes.allSupport(Feature.ROUTES_WITH_SESSION)) {
+        if (members.addsRoutesWithSession()) {
             for (SessionChange change : changes) {
                 if (change instanceof SessionChange.Subscribed subscribed
                         && !subscribed.filter().isShared()
-                        && !QueueDefinition.isMark(subscribed.filter())) {
+                        && !QueueDefinition.isPseudoFilter(subscribed.filter())) {
                     filters.add(subscribed.filter());
                 }
             }
@@ -251,12 +250,12 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public boolean storesSentAhead() {
-        return lease.offers(Feature.SENT_AHEAD);
+        return !lease.offered().isBeforeFormat3();
     }
 
     @Override
     public boolean storesKnownEntries() {
-        return nodes.allSupport(Feature.FORMAT_5);
+        return members.hasFormat5();
     }
 
     @Override
@@ -293,7 +292,7 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public boolean keepsLateEnds() {
-        return nodes.allSupport(Feature.FLEETS);
+        return members.hasFormat4();
     }
 
     @Override
@@ -305,7 +304,7 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public boolean storesParts() {
-        return nodes.allSupport(Feature.FLEETS);
+        return members.hasFormat4();
     }
 
     @Override
@@ -315,14 +314,11 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public boolean canPark() {
-        return nodes.allSupport(Feature.PLANNED_RESTARTS);
+        return members.canPark();
     }
 
     @Override
     public CompletionStage<Void> park(Claim claim, List<SessionChange> last, Payload seal, Duration patience) {
-        if (!canPark()) {
-            return CompletableFuture.failedStage(new GatewayException(Category.REFUSED, "parking: " + Feature.NOT_YET));
-        }
         ChangeSteps.Sender<Outcome> sender = (step, isFirst, isLast) -> {
             Command.ParkSession park = new Command.ParkSession(claim, step, seal, patience.toMillis());
             return metaOf(claim).done(isFirst && isLast ? park : new Command.ParkStep(park, isFirst, isLast));
@@ -337,9 +333,6 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
-        if (!canPark()) {
-            return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "parking: " + Feature.NOT_YET));
-        }
         return claims.unpark(parked, seal);
     }
 
@@ -350,11 +343,9 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public CompletionStage<Void> delayWill(Claim claim, Duration delay) {
-        return canPark()
-                ? metaOf(claim)
-                        .done(new Command.DelayWill(claim, delay.toMillis()))
-                        .thenApply(outcome -> null)
-                : CompletableFuture.completedStage(null);
+        return metaOf(claim)
+                .done(new Command.DelayWill(claim, delay.toMillis()))
+                .thenApply(outcome -> null);
     }
 
     @Override
@@ -380,7 +371,8 @@ public final class MetaSessionStore implements Sessions {
 
     @Override
     public CompletionStage<Void> claimsKnownToAll() {
-        return Stages.all(
-                groups.all().stream().map(group -> group.meta().knownToAll()).toList());
+        return Stages.all(partitions.all().stream()
+                .map(partition -> partition.meta().knownToAll())
+                .toList());
     }
 }
