@@ -480,12 +480,10 @@ final class MergingReader {
         isFinishing = true;
         lastEndNanos = broker.host().nanos();
         long[] behind = batch.at.taken;
-        CompletionStage<Void> unused = Stages.start(
-                        () -> {
-                            batch.at.handler.endOfBatch();
-                            return Stages.all(batch.handled);
-                        },
-                        Runnable::run)
+        CompletionStage<Void> unused = Stages.invoke(() -> {
+                    batch.at.handler.endOfBatch();
+                    return Stages.all(batch.handled);
+                })
                 .whenComplete((all, fault) -> inTurn(() -> finish(batch, behind, fault)));
     }
 

@@ -208,7 +208,7 @@ final class Feed {
         ahead.clear();
         generation = broker.logGeneration();
         long from = Math.max(start.getAsLong(), lastEntry + 1);
-        CompletionStage<Long> end = Stages.start(() -> calls.readableEnd(queue), Runnable::run);
+        CompletionStage<Long> end = Stages.invoke(() -> calls.readableEnd(queue));
         handle(end.thenCompose(new QueueOffsetSearch(calls, queue, from)::runBefore), found -> {
             offset = found.offset();
             pass(from - 1);
@@ -234,11 +234,9 @@ final class Feed {
     /** A held pull joins the one that was given up at its offset, so that these do not pile up at the broker. */
     private CompletionStage<PullResponse> request(long from, int most, boolean isHeld) {
         context.meters().feedPulls.increment();
-        CompletionStage<PullResponse> pull = Stages.start(
-                () -> isHeld
-                        ? calls.pullTogether(queue, PullFilter.ALL, from, most, context.holdMillis())
-                        : calls.pullLatest(queue, from, most, 0),
-                Runnable::run);
+        CompletionStage<PullResponse> pull = Stages.invoke(() -> isHeld
+                ? calls.pullTogether(queue, PullFilter.ALL, from, most, context.holdMillis())
+                : calls.pullLatest(queue, from, most, 0));
         return calls.messagesWithKnownBoundary(broker, pull);
     }
 
