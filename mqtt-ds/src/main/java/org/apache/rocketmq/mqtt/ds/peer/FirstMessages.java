@@ -38,7 +38,7 @@ final class FirstMessages {
             return;
         }
         Long start = starts.asMap().putIfAbsent(new Sender(content.stream(), run.id(), broker.name()), position);
-        if (start != null && queues.hasFeedPassed(broker, start) && !sweep.suspectsMessages()) {
+        if (start != null && queues.hasFeedPassed(broker, start) && sweep.isSettled(queue)) {
             Offer.Place place =
                     new Offer.Place(broker.name(), position, content.part().number());
             queues.offerFirst(

@@ -16,16 +16,21 @@ final class DueChecks {
 
     synchronized void subscribed(long nowNanos) {
         subscribedAtNanos = nowNanos;
+        dueAtNanos = due == 0 ? nowNanos : dueAtNanos;
         hasSubscriber = true;
-    }
-
-    /** False also until the first subscriber has been told of the messages that came just before it. */
-    synchronized boolean areNone() {
-        return hasSubscriber && due == 0;
     }
 
     synchronized boolean hasSubscriberSince(long nanos) {
         return subscribedAtNanos - nanos >= 0;
+    }
+
+    /** Whether none is due, and neither a check nor a subscriber has come since a time. */
+    synchronized boolean areNoneSince(long nanos) {
+        return hasSubscriber && due == 0 && dueAtNanos - nanos < 0 && !hasSubscriberSince(nanos);
+    }
+
+    synchronized boolean areDue() {
+        return due > 0;
     }
 
     /** Asks for a check in each of the next sweeps. */
@@ -38,7 +43,10 @@ final class DueChecks {
 
     synchronized boolean take(long nowNanos) {
         boolean isDue = due > 0 && nowNanos - dueAtNanos >= 0;
-        due -= isDue ? 1 : 0;
+        if (isDue) {
+            due--;
+            dueAtNanos = nowNanos;
+        }
         return isDue;
     }
 }

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
@@ -47,11 +47,12 @@ public final class MissedMessageSweep implements AutoCloseable {
     private final Meters.Counter found;
     private final SweepPlan plan;
     private volatile List<RepeatingTask> tasks = List.of();
-    /** Counts the reasons to look for messages. A round that begins after one of them answers it. */
-    private final AtomicLong reasons = new AtomicLong();
+    /** When there was last a reason to check all queues. */
+    private volatile long suspectedAtNanos;
 
-    private volatile long answeredReasons;
-    private long plannedReasons;
+    /** Each reason from before this time has had its checks. */
+    private volatile long settledBeforeNanos;
+
     private boolean running;
     private int requestsPerStep;
     private boolean isUrgentDue; // after the running round
@@ -66,6 +67,8 @@ public final class MissedMessageSweep implements AutoCloseable {
         this.cluster = cluster;
         this.scheduler = scheduler;
         this.plan = new SweepPlan(queues.all());
+        this.suspectedAtNanos = cluster.host().nanos();
+        this.settledBeforeNanos = suspectedAtNanos;
         this.checks = meters.counter("mqtt_sweep_looks");
         this.found = meters.counter("mqtt_sweep_found");
     }
@@ -83,7 +86,8 @@ public final class MissedMessageSweep implements AutoCloseable {
 
     /** Notices of any queue may be lost. Any thread. */
     public void checkAll() {
-        planSoon(() -> {
+        suspectedAtNanos = cluster.host().nanos();
+        scheduler.after(0, () -> {
             plan.checkAllAt(cluster.brokers());
             startUrgentRound();
         });
@@ -92,20 +96,13 @@ public final class MissedMessageSweep implements AutoCloseable {
     /** Notices from just before recent subscriptions may be lost. Any thread. */
     public void checkNewSubscriptions() {
         long now = cluster.host().nanos();
-        planSoon(() -> plan.checkSince(now));
+        scheduler.after(0, () -> plan.checkSince(now));
     }
 
-    private void planSoon(Runnable planning) {
-        reasons.incrementAndGet();
-        scheduler.after(0, () -> {
-            plannedReasons++;
-            planning.run();
-        });
-    }
-
-    /** Whether a queue may have a message that is neither announced nor in a feed. Any thread. */
-    public boolean suspectsMessages() {
-        return answeredReasons != reasons.get();
+    /** Whether each message of a queue is announced or in a feed. Any thread. */
+    public boolean isSettled(QueueName name) {
+        long before = settledBeforeNanos;
+        return suspectedAtNanos - before < 0 && queues.hasNoCheckSince(name, before);
     }
 
     /** A message for an old subscription may now depend on its sender's notice. Any thread. */
@@ -118,11 +115,9 @@ public final class MissedMessageSweep implements AutoCloseable {
         boolean hasEnded = !living.containsAll(knownNodes);
         knownNodes = List.copyOf(living);
         if (hasEnded) {
-            long linkedAtNanos = allLinkedAtNanos;
-            planSoon(() -> {
-                plan.onGatewayEnd(linkedAtNanos, cluster.brokers());
-                startUrgentRound();
-            });
+            suspectedAtNanos = cluster.host().nanos();
+            plan.onGatewayEnd(allLinkedAtNanos, cluster.brokers());
+            startUrgentRound();
         }
     }
 
@@ -142,21 +137,21 @@ public final class MissedMessageSweep implements AutoCloseable {
         isUrgentDue = running;
         requestsPerStep = MAX_REQUESTS;
         if (!running) {
-            run(plan.takeUrgent(cluster.brokers()).iterator(), plannedReasons);
+            run(plan.takeUrgent(cluster.brokers()).iterator(), settledBeforeNanos);
         }
     }
 
     private void startRegularRound() {
         queues.closeIdleReaders();
         if (!running) {
-            List<Check> round =
-                    plan.takeRegular(cluster.brokers(), cluster.host().nanos());
+            long now = cluster.host().nanos();
+            List<Check> round = plan.takeRegular(cluster.brokers(), now);
             requestsPerStep = Math.max(MIN_REQUESTS, Math.min(MAX_REQUESTS, round.size() / REGULAR_STEPS));
-            run(round.iterator(), plannedReasons);
+            run(round.iterator(), now - RecentArrivals.AGE_NANOS); // notices can follow a subscription so late
         }
     }
 
-    private void run(Iterator<Check> round, long answers) {
+    private void run(Iterator<Check> round, long settlesBeforeNanos) {
         running = round.hasNext();
         if (running) {
             List<CompletionStage<Void>> requests = new ArrayList<>();
@@ -164,10 +159,10 @@ public final class MissedMessageSweep implements AutoCloseable {
                 requests.add(check(round.next()));
             }
             Stages.all(requests)
-                    .whenComplete((done, fault) -> scheduler.after(PAUSE_MILLIS, () -> run(round, answers)));
+                    .whenComplete((done, fault) -> scheduler.after(PAUSE_MILLIS, () -> run(round, settlesBeforeNanos)));
             return;
         }
-        answeredReasons = answers;
+        settledBeforeNanos = settlesBeforeNanos;
         if (isUrgentDue) {
             startUrgentRound();
         }

@@ -220,7 +220,7 @@ final class SubscribedQueue {
     private synchronized boolean isReadToEnd(Broker broker) {
         return searchAt(broker.name()) == null // first: a search that finds messages opens the reader before it ends
                 && !readers.containsKey(broker)
-                && checks.areNone()
+                && !checks.areDue()
                 && (searchedAt.contains(broker) || restAt(broker) != null || !hasResumedSubscriber());
     }
 

@@ -295,10 +295,10 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
             }
         }
         long now = cluster.host().nanos();
+        joined.checks.subscribed(now);
         if (earlyArrivals.forgotten().stream().anyMatch(early -> early.isRecent() && subscriber.needs(early))) {
             joined.checks.add(1, now);
         }
-        joined.checks.subscribed(now);
         return joined;
     }
 
@@ -446,6 +446,11 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
     public boolean lacksReader(QueueName name, Broker broker) {
         SubscribedQueue queue = queues.get(name);
         return queue != null && !queue.readers().containsKey(broker);
+    }
+
+    boolean hasNoCheckSince(QueueName name, long nanos) {
+        SubscribedQueue queue = queues.get(name);
+        return queue != null && queue.checks.areNoneSince(nanos);
     }
 
     /** Whether the queues know of their entries in the feed, up to a log position. */

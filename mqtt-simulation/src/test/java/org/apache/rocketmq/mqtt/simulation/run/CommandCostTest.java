@@ -33,6 +33,9 @@ final class CommandCostTest {
     private static final int OTHER = 0;
     private static final int DEVICES = 30;
 
+    /** A sweep has checked the subscriptions of the start. */
+    private static final int SETTLED = 70_000;
+
     private final List<Step> steps = new ArrayList<>();
     private final Map<String, String> keys = new HashMap<>();
 
@@ -67,9 +70,20 @@ final class CommandCostTest {
         for (int i = 0; i < DEVICES && resumes; i++) {
             at(6_000, new Action.Leave(device(i, gateway), Connection.End.CLOSED, 100, 0));
         }
-        send(9_000, 20, DEVICES);
+        send(SETTLED, 20, DEVICES);
 
         assertThat(run().get(FROM_MEMORY)).isBetween(DEVICES - 2L, DEVICES - 1L);
+    }
+
+    /** A reader may have stored a command before it knew the route, and its notice may still be on the way. */
+    @Test
+    void aDeviceThatHasJustComeReadsItsQueueFirst_MQTT_4_6_0_5() {
+        for (int i = 0; i < DEVICES; i++) {
+            at(SETTLED - 2_000, new Action.Subscribe(device(i, OTHER), "a/x/" + i, 1, List.of()));
+        }
+        send(SETTLED, 20, DEVICES);
+
+        assertThat(run()).doesNotContainKey(FROM_MEMORY);
     }
 
     /** The notices of the first commands are lost, and the feed that has them is slow. */
@@ -78,8 +92,8 @@ final class CommandCostTest {
         subscribe(OTHER);
         disturb(Target.master(0), NetworkFault.How.LATE_ANSWERS, 4_000);
         disturb(Target.gateway(READER), NetworkFault.How.RESET, 100);
-        send(9_001, 1, DEVICES);
-        send(11_000, 20, DEVICES);
+        send(SETTLED + 1, 1, DEVICES);
+        send(SETTLED + 2_000, 20, DEVICES);
 
         assertThat(run().keySet()).noneMatch(key -> key.matches("(repeated|lost|out-of-order) excused.*"));
     }
@@ -96,7 +110,7 @@ final class CommandCostTest {
 
     private void disturb(Target target, NetworkFault.How how, long millis) {
         steps.add(new NetworkFault(
-                Duration.ofSeconds(9), Target.gateway(OTHER), List.of(target), how, Duration.ofMillis(millis)));
+                Duration.ofMillis(SETTLED), Target.gateway(OTHER), List.of(target), how, Duration.ofMillis(millis)));
     }
 
     private void subscribe(int gateway) {
