@@ -17,7 +17,7 @@ final class AclKeys {
     static final Key<String> DEFAULT = AUTHORIZATION
             .key("aclDefault", "deny", Syntax.oneOf("deny", "allow", "denyIfNew"))
             .describe(
-                    "Decision if no rule matches; `allow` if neither this key nor `aclFile` is set. The shipped `conf/service.conf` sets `denyIfNew`, which denies with `aclFile`, and with stored rules if the installation has begun with format 5.");
+                    "Decision if no rule matches; `allow` if neither this key nor `aclFile` is set. The shipped `conf/service.conf` sets `denyIfNew`, which denies with `aclFile`, and in a new installation also with stored rules.");
     static final Key<Boolean> HIDE_DENIALS = AUTHORIZATION
             .key("hideSubscribeDenials", "false", Syntax.flag())
             .describe(
@@ -37,7 +37,7 @@ final class AclKeys {
     static final Key<String> OTHER_TOPICS = AUTHORIZATION
             .key("otherTopics", "open", Syntax.oneOf("open", "closed", "closedIfNew"))
             .describe(
-                    "Whether clients reach RocketMQ topics that no gateway created and that `openTopics` does not list; the shipped `conf/service.conf` sets `closedIfNew`, which leaves them open after an upgrade.");
+                    "Whether clients reach RocketMQ topics that no gateway created and that `openTopics` does not list; the shipped `conf/service.conf` sets `closedIfNew`, which closes them in a new installation.");
     static final Key<Set<String>> OPEN_TOPICS = AUTHORIZATION
             .key("openTopics", "", Syntax.topicPatterns())
             .describe(

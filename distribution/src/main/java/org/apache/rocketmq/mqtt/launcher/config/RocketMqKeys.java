@@ -62,13 +62,13 @@ final class RocketMqKeys {
     static final Key<String> BROKER_BY = STORAGE.key(
                     "brokerBy", "firstLevel", Syntax.oneOf("firstLevel", "device", "publisher", "topic"))
             .describe(
-                    "With several brokers: which messages share a broker, and so keep their order. All values but `firstLevel` spread one first level over all brokers; `device` suits a fleet.");
+                    "With several brokers: which messages share a broker, and so keep their order. See docs/guides/messages.md.");
     static final Key<BrokerChoice> DEVICE_LEVEL = STORAGE.key("deviceLevel", "2", Syntax.deviceLevels())
             .describe(
                     "With `brokerBy=device`: the level of a topic that names its device. `2,spBv1.0:4` sets another one for the first level `spBv1.0`.");
     static final Key<String> QUEUE_BY = STORAGE.key("queueBy", "topic", Syntax.oneOf("topic", "publisher"))
             .describe(
-                    "Which messages share a RocketMQ queue, and so reach its consumers in order. With `publisher`, these are the messages of one client across its topics, and the client ID is their message group.");
+                    "Which messages share a RocketMQ queue, and so reach its consumers in order. See docs/guides/messages.md.");
     static final Key<Boolean> CLIENT_ID_AS_KEY = STORAGE.key("clientIdAsKey", "false", Syntax.flag())
             .describe(
                     "Whether RocketMQ's tools find the messages of a client with its ID as the key. Each message then takes two entries in the broker's index files instead of one.");

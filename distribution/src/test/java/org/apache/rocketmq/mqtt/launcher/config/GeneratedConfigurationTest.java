@@ -87,7 +87,7 @@ final class GeneratedConfigurationTest {
     @Test
     void pageDescribesEachKey() throws IOException {
         GeneratedFile.checkPage(
-                "docs/reference/configuration.md", commonTables() + contents() + tables() + predecessorTable());
+                "docs/reference/configuration.md", commonTables() + tables() + predecessorKeys());
     }
 
     @ParameterizedTest
@@ -143,13 +143,12 @@ final class GeneratedConfigurationTest {
     }
 
     private static String commonTables() {
-        StringBuilder text = new StringBuilder("## " + COMMON_TITLE + "\n\n");
+        StringBuilder text = new StringBuilder("## " + COMMON_TITLE + "\n");
         for (ConfigFile file : COMMON.stream().map(Key::file).distinct().toList()) {
-            text.append("In `conf/").append(file.fileName()).append("`:\n\n").append(COLUMNS);
+            text.append("\nIn `conf/").append(file.fileName()).append("`:\n\n").append(COLUMNS);
             commonIn(file).forEach(key -> text.append(row(key)));
-            text.append('\n');
         }
-        return text.append("## All other keys\n\n").toString();
+        return text.toString();
     }
 
     /** Leads from a group to those of its keys that stand apart. */
@@ -159,12 +158,6 @@ final class GeneratedConfigurationTest {
                 .map(key -> "`" + key.name() + "`")
                 .collect(Collectors.joining(", "));
         return names.isEmpty() ? "" : ", beside [" + names + "](#" + anchor(COMMON_TITLE) + ")";
-    }
-
-    private static String contents() {
-        return Keys.GROUPS.stream()
-                .map(group -> "- [" + group.title() + "](#" + anchor(group.title()) + ")\n")
-                .collect(Collectors.joining("", "", "- [Keys without effect](#keys-without-effect)\n"));
     }
 
     private static String anchor(String title) {
@@ -196,20 +189,26 @@ final class GeneratedConfigurationTest {
                 : expectation;
     }
 
-    private static String predecessorTable() {
+    private static String predecessorKeys() {
+        return """
+
+                ## Keys without effect
+
+                Most of these keys belong to rocketmq-mqtt. If one is set, the gateway prints the reason, or the key to use instead.
+
+                These stop the start:
+                %s
+
+                These are ignored:
+                %s
+                """.formatted(predecessorNames(false), predecessorNames(true));
+    }
+
+    private static String predecessorNames(boolean areIgnored) {
         return PredecessorKeys.ALL.stream()
-                .map(key -> "| `" + key.name() + "` | "
-                        + (key.support() == Key.Support.IGNORED ? "is ignored" : "stops the start") + " | "
-                        + key.description() + " |\n")
-                .collect(Collectors.joining("", """
-
-                        ## Keys without effect
-
-                        Most of these keys belong to rocketmq-mqtt. They are accepted in each of the three files.
-
-                        | Key | If it is set, it | Reason, or key to use instead |
-                        |---|---|---|
-                        """, ""));
+                .filter(key -> (key.support() == Key.Support.IGNORED) == areIgnored)
+                .map(Key::name)
+                .collect(Collectors.joining("`,\n`", "`", "`."));
     }
 
     private static String sample(Key<?> key) {

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.cs.guard.RejectReason;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ final class GeneratedMetricsTest {
     private static final Path DESCRIPTIONS =
             Path.of("src/main/resources/org/apache/rocketmq/mqtt/launcher/meters/metrics.properties");
     private static final String DISCARD = "mqtt_discard.";
+    private static final String DEVELOPERS = "## Metrics for developers";
     private static final String HEAD = "| Metric | Type | Labels | Meaning |\n|---|---|---|---|\n";
 
     private final List<String> lines = Files.readAllLines(DESCRIPTIONS);
@@ -57,7 +59,8 @@ final class GeneratedMetricsTest {
     @Test
     void pageDescribesEachMetric() throws IOException {
         StringBuilder page = new StringBuilder();
-        for (String line : lines) {
+        int developers = lines.indexOf(DEVELOPERS);
+        for (String line : lines.subList(0, developers)) {
             if (line.startsWith("## ")) {
                 page.append(line).append("\n\n");
                 page.append(line.contains("mqtt_discard") ? "| Reason | Meaning |\n|---|---|\n" : HEAD);
@@ -67,11 +70,12 @@ final class GeneratedMetricsTest {
                 page.append(row(line));
             }
         }
-        page.append("\n## Java virtual machine and process\n\n").append(HEAD);
-        metrics.values().stream()
-                .filter(metric -> !ScrapedMetric.isOurs(metric.name()))
-                .map(ScrapedMetric::row)
-                .forEach(page::append);
+        page.append(DEVELOPERS).append("\n\nThese show the inner workings. `/metrics` has a help text for each.\n\n");
+        page.append(list(names(lines.subList(developers, lines.size()))
+                .flatMap(name -> find(name).stream())
+                .map(ScrapedMetric::name)));
+        page.append("\n## Java virtual machine and process\n\n");
+        page.append(list(metrics.keySet().stream().filter(name -> !ScrapedMetric.isOurs(name))));
         GeneratedFile.checkPage("docs/reference/metrics.md", page.toString());
     }
 
@@ -82,7 +86,15 @@ final class GeneratedMetricsTest {
                 : find(parts[0]).map(ScrapedMetric::row).orElse("");
     }
 
+    private static String list(Stream<String> names) {
+        return names.collect(Collectors.joining("`,\n`", "`", "`\n"));
+    }
+
     private Stream<String> names() {
+        return names(lines);
+    }
+
+    private static Stream<String> names(List<String> lines) {
         return lines.stream()
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .map(line -> line.substring(0, line.indexOf('=')));
