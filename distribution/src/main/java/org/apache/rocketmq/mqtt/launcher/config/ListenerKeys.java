@@ -44,10 +44,8 @@ final class ListenerKeys {
             .describe(
                     "Other gateways, `host:port` separated by spaces; when this gateway stops, it refers MQTT 5.0 clients to them.");
     static final Key<String> LISTENERS = PORTS.key("listeners", "", Syntax.listeners())
-            .describe(
-                    "More listeners, for example `plant=tls://10.0.0.1:8884?client=required`. The options `client`, `cert`, `key`, "
-                            + "`ca`, `crl` and `proxy` (networks separated by `;`, or `none`) replace the keys for all listeners; "
-                            + "`tenant` reserves it for a tenant; `&` separates them.");
+            .describe("More listeners, for example `plant=tls://10.0.0.1:8884?client=required`. `&` separates options, "
+                    + "which are in docs/guides/tls.md.");
 
     static final KeyGroup TLS = new KeyGroup(CONNECT, "TLS for clients");
     static final Key<String> TLS_CERTIFICATE = TLS.key("tlsCertificate", "", Syntax.pathOrNone())
@@ -69,9 +67,7 @@ final class ListenerKeys {
             .describe("Accepted cipher suites, the preferred ones first.");
     static final Key<String> TLS_LIBRARY = TLS.key("tlsLibrary", "auto", Syntax.oneOf("auto", "boringssl", "jdk"))
             .describe(
-                    "What encrypts connections. `boringssl` needs far less processor time for handshakes, but refuses client "
-                            + "certificates with an Ed25519, P-521 or RSA-PSS key; `auto`: BoringSSL, unless clients can have "
-                            + "certificates.");
+                    "What encrypts connections; `auto`: BoringSSL, unless clients can have certificates; see docs/guides/tls.md.");
     static final Key<Duration> TLS_RELOAD = TLS.key(
                     "tlsReloadSeconds",
                     Long.toString(TlsSettings.DEFAULT_RELOAD.toSeconds()),

@@ -86,8 +86,7 @@ final class GeneratedConfigurationTest {
 
     @Test
     void pageDescribesEachKey() throws IOException {
-        GeneratedFile.checkPage(
-                "docs/reference/configuration.md", commonTables() + tables() + predecessorKeys());
+        GeneratedFile.checkPage("docs/reference/configuration.md", commonTables() + tables() + predecessorKeys());
     }
 
     @ParameterizedTest
@@ -177,8 +176,9 @@ final class GeneratedConfigurationTest {
 
     private static String row(Key<?> key) {
         String fallback = key.fallback().isEmpty() ? "" : "`" + key.fallback() + "`";
-        return "| `" + key.name() + "` | " + fallback + " | " + cell(values(key)) + " | " + cell(key.description())
-                + " |\n";
+        // The head of the page says once that each key may be empty.
+        String values = values(key).replaceFirst("[,;] or empty$", "");
+        return "| `" + key.name() + "` | " + fallback + " | " + cell(values) + " | " + cell(key.description()) + " |\n";
     }
 
     /** Long lists of words are not repeated if they are the default. */

@@ -22,7 +22,7 @@ import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The type and fields of a frame; {@code docs/internals/link.md} has the format. Fronts outlive releases of the gateway, so a
+ * The type and fields of a frame; {@code docs/internals/link.md} has the protocol. Fronts outlive releases of the gateway, so a
  * release may only add types, and fields at the end of a frame.
  */
 public sealed interface LinkFrame {
@@ -59,6 +59,7 @@ public sealed interface LinkFrame {
         }
     }
 
+    /** @param hmac empty if the gateway refuses the front */
     record Proof(Payload hmac) implements LinkFrame {
         static final int TYPE = 2;
 
@@ -121,6 +122,7 @@ public sealed interface LinkFrame {
         }
     }
 
+    /** Further bytes that the other side may send. */
     record Credit(int bytes) implements LinkFrame {
         static final int TYPE = 6;
 
@@ -156,23 +158,36 @@ public sealed interface LinkFrame {
 
     /** The frames without fields. */
     enum Signal implements LinkFrame {
+        /** Sent each second. A link gets no new streams after 3 silent seconds, and closes after 15. */
         HEARTBEAT(8),
         // from the front
+        /** The client has closed, or is lost. */
         INPUT_ENDED(9),
+        /** Asks for a move that balances the gateways. */
         MOVE_IF_EASY(10),
+        /** Demands a move for a drain or a stop. */
         MOVE(11),
+        /** No further data follows. */
         PAUSED(12),
+        /** The front stops, so the gateway closes the client as in a drain. */
         STOP(17),
         /** The client has sent bytes that yield no data yet, such as a part of a TLS record. */
         SENDING(18),
-        /** The client's socket was full, and has taken further bytes. */
+        /** The client's socket was full, and has taken further bytes. Sent at most once a second. */
         READING(19),
         // from the gateway
+        /** The session has left. */
         PAUSE(13),
+        /** Refuses {@link #MOVE_IF_EASY}. */
         STAYS(14),
+        /** The session of the ticket runs. */
         RESUMED(15),
+        /** The front closes the client after its last bytes. This ends the stream. */
         CLOSED(16),
-        /** It reads the tenant of a {@link Source}. An earlier release would take the client for one of the default tenant. */
+        /**
+         * It reads the tenant of a {@link Source}, and says so before its first {@link State}. An earlier release would take the
+         * client for one of the default tenant, so the front closes the clients of a tenant's listener without this signal.
+         */
         KNOWS_TENANTS(20);
 
         private static final Map<Integer, Signal> BY_TYPE =

@@ -13,7 +13,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.Level;
 
-/** If this fails, see "When a seed does not repeat" in docs/internals/simulation.md. */
+/**
+ * Compares trace hashes with a second JVM that has other identity hashes, processors, heap, language and time zone.
+ * {@code -Dsimulation.otherJdk=FOLDER} gives it another JDK too.
+ *
+ * <p>If this fails, run the seed twice with {@code --log trace}, which prints each task and the bytes of each write. The
+ * first line with another time, thread or content is close to the cause. The addresses in the names of tasks always differ.
+ */
 @Tag("slow")
 final class DeterminismTest {
     private static final List<Long> SEEDS = List.of(1L, 2L, 3L, 4L, 5L, 6L);
