@@ -21,8 +21,7 @@ final class DeviceKeys {
                             "topic filters with commas between them, or empty",
                             text -> Optional.of(Syntax.split(text, ","))))
             .describe(
-                    "Filters to which each client is subscribed when it connects, such as `cmd/%c:2, all/#`; `%c` is its "
-                            + "client id, `%u` its user, `:2` the QoS (default 1).");
+                    "Filters to which each client is subscribed when it connects, such as `cmd/%c:2, all/#`; see docs/guides/server-subscriptions.md.");
 
     static final Key<Integer> MAX_REPLAYS = DEVICES.key("maxReplays", "1000", Syntax.number(0, 1_000_000))
             .describe("Replays on this gateway at a time, also those that have reached the present.");

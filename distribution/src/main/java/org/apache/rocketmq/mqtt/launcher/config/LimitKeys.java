@@ -40,8 +40,7 @@ final class LimitKeys {
                     "maxUnansweredBytes", "4194304", Syntax.number(1, Integer.MAX_VALUE, "bytes"))
             .describe("The same limit in bytes of messages.");
     static final Key<Integer> RECEIVE_MAXIMUM = CLIENT.key("receiveMaximum", "16384", Syntax.number(1, 16_384))
-            .describe(
-                    "Receive Maximum in the CONNACK of MQTT 5.0. A client with more unreleased messages of QoS 2 is disconnected.");
+            .describe("Receive Maximum in the CONNACK of MQTT 5.0.");
     static final Key<Integer> MAX_TOPIC_LENGTH = CLIENT.key("maxTopicLength", "4096", Syntax.number(1, 65_535, "bytes"))
             .describe("Longest topic or topic filter, in UTF-8.");
     static final Key<Integer> MAX_TOPIC_LEVELS = CLIENT.key("maxTopicLevels", "256", Syntax.number(1, 65_536))
@@ -108,7 +107,7 @@ final class LimitKeys {
     static final Key<Integer> FLAPS = CONNECTIONS
             .key("flapConnects", "600", Syntax.number(0, 1_000_000))
             .describe(
-                    "How often a client id may connect within `flapSeconds`, not counting connections that end with DISCONNECT, or that the client closes after it has published; 0: no limit.");
+                    "How often a client id may connect within `flapSeconds`; 0: no limit; see docs/reference/limits.md.");
     static final Key<Duration> FLAP_WINDOW =
             CONNECTIONS.key("flapSeconds", "60", Syntax.seconds(1, 86_400)).describe("Period for `flapConnects`.");
     static final Key<Duration> FLAP_BAN = CONNECTIONS

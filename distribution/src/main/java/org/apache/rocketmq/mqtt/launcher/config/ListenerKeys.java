@@ -34,7 +34,7 @@ final class ListenerKeys {
                     "Load balancers; connections from them must begin with a PROXY protocol header, all others must not.");
     static final Key<Duration> DRAIN_WILL_DELAY = PORTS.key("drainWillDelaySeconds", "0", Syntax.seconds(0, 86_400))
             .describe(
-                    "How long the will of a client waits when a stopping gateway or front disconnects it. A client that returns in time cancels it; the shipped `conf/` has 60.");
+                    "How long the will of a client waits when a stopping gateway or front disconnects it. The shipped `conf/` has 60.");
     static final Key<Duration> MOVE_TIMEOUT = PORTS.key("moveTimeoutSeconds", "180", Syntax.seconds(1, 86_400))
             .describe(
                     "How long a connection at a front waits for its next gateway. Then it is closed, and its will is published.");
