@@ -14,7 +14,7 @@ import org.apache.rocketmq.mqtt.cs.TlsSettings;
 final class ListenerKeys {
     private ListenerKeys() {}
 
-    static final KeyGroup PORTS = new KeyGroup(CONNECT, "Ports for clients");
+    static final KeySection PORTS = new KeySection(CONNECT, "Ports for clients");
     static final Key<OptionalInt> MQTT_PORT =
             PORTS.key("mqttPort", "1883", Syntax.portOrOff()).describe("Port for MQTT over TCP; 0: any free port.");
     static final Key<OptionalInt> MQTT_TLS_PORT =
@@ -47,7 +47,7 @@ final class ListenerKeys {
             .describe("More listeners, for example `plant=tls://10.0.0.1:8884?client=required`. `&` separates options, "
                     + "which are in docs/guides/tls.md.");
 
-    static final KeyGroup TLS = new KeyGroup(CONNECT, "TLS for clients");
+    static final KeySection TLS = new KeySection(CONNECT, "TLS for clients");
     static final Key<String> TLS_CERTIFICATE = TLS.key("tlsCertificate", "", Syntax.pathOrNone())
             .describe("PEM file of the gateway's certificate, with its intermediate certificates.");
     static final Key<String> TLS_KEY = TLS.key("tlsKey", "", Syntax.pathOrNone())

@@ -34,9 +34,9 @@ import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
 import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
-import org.apache.rocketmq.mqtt.cs.deliver.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMove;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.SessionOwnership.Owned;
 import org.apache.rocketmq.mqtt.cs.session.connection.AckFlow;
@@ -46,6 +46,14 @@ import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
 import org.apache.rocketmq.mqtt.cs.session.connection.PendingRequests;
 import org.apache.rocketmq.mqtt.cs.session.connection.Ticket;
 import org.apache.rocketmq.mqtt.cs.session.publish.MessageHold;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscribeFlow;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscribeSteps;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionContext;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionMemory;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionResume;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionState;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.Subscriptions;
+import org.apache.rocketmq.mqtt.cs.session.subscribe.UnsubscribeFlow;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,10 +137,11 @@ final class Session {
         SubscriptionContext context = new SubscriptionContext(
                 connection,
                 ownership.owner(),
-                loop,
+                node.internals().subscriptions(),
+                loop::forGroups,
                 delivery,
                 writer,
-                events,
+                events.ofSubscriptions,
                 ownership.slot().claim());
         this.subscriptions = new Subscriptions(context);
         this.steps = new SubscribeSteps(context, subscriptions);
@@ -141,7 +150,7 @@ final class Session {
         if (ownership.expirySeconds == 0) {
             ownership.slot().permit.sessionEnds();
         }
-        this.subscribes = new SubscribeFlow(connection, node, steps, delivery, events, requests, onFinished);
+        this.subscribes = new SubscribeFlow(context, steps, requests, onFinished);
     }
 
     /** Whether a SUBSCRIBE must wait for the will of the client's last connection. */
@@ -432,7 +441,7 @@ final class Session {
             delivery.resumeRetries(retries, absence, SessionField.UNWANTED_COPIES.valuesIn(state));
         }
         delivery.skipSent(state);
-        delivery.countExpired(state, events::messagesExpired);
+        delivery.countExpired(state, events.ofSubscriptions::messagesExpired);
     }
 
     private void accept(boolean sessionPresent, PacketProperties answer) {

@@ -159,9 +159,7 @@ final class SharedBursts {
      * @param afterEach runs on the loop when a burst has ended
      */
     private boolean share(Set<PublisherSequence> sequences, int fewest, Runnable afterEach) {
-        if (sequences.size() < 2
-                || count(sequences) < fewest
-                || !senders.formats().hasReferences()) {
+        if (sequences.size() < 2 || count(sequences) < fewest) {
             return false;
         }
         Map<Destination, List<Share>> offered = new HashMap<>();
@@ -213,7 +211,7 @@ final class SharedBursts {
         stored.increment();
         List<Publication> burst = new ArrayList<>();
         shares.forEach(each -> burst.addAll(each.messages()));
-        CompletionStage<Void> result = Stages.start(() -> writer.store(burst), Runnable::run);
+        CompletionStage<Void> result = Stages.invoke(() -> writer.store(burst));
         result.whenCompleteAsync(
                 (done, fault) -> {
                     burst.forEach(each -> each.finish(fault));

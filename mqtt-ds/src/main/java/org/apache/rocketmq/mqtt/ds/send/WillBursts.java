@@ -47,8 +47,7 @@ final class WillBursts {
         if (once == null
                 || !(once.permit() instanceof FirstWillAttempt)
                 || once.mayBeStored()
-                || publication.fitsNoBurst()
-                || !senders.formats().hasReferences()) {
+                || publication.fitsNoBurst()) {
             return false;
         }
         String parent = publication.original().sender().parent();
@@ -78,7 +77,7 @@ final class WillBursts {
         List<CompletionStage<Void>> results = new ArrayList<>(flight.size());
         senders.context().batches().sendTogether(() -> {
             for (List<Publication> burst : flight) {
-                results.add(Stages.start(() -> store(burst), Runnable::run)
+                results.add(Stages.invoke(() -> store(burst))
                         .whenComplete((done, fault) -> burst.forEach(each -> each.finish(fault))));
             }
         });

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.member;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.compat.Features;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
+import org.apache.rocketmq.mqtt.meta.member.PartitionAdminClient.PartitionInfo;
+import org.jspecify.annotations.Nullable;
+
+/** Asks all members of a partition how they are, for a node that starts or stops. Blocks for seconds; safe for any thread. */
+public final class PartitionSurvey {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration REST_PATIENCE = Duration.ofSeconds(2);
+
+    private final List<String> addresses;
+    private final PartitionAdminClient partitionAdmin;
+
+    /** @param tls null for connections without TLS */
+    public PartitionSurvey(List<String> addresses, @Nullable TlsFiles tls, Host host) {
+        this.addresses = List.copyOf(addresses);
+        this.partitionAdmin =
+                new PartitionAdminClient(RaftSetup.tls(tls == null ? null : TlsIdentity.of(tls)), PATIENCE, host);
+    }
+
+    /**
+     * @param silent the addresses without an answer
+     * @param partitions the answers of the members that belong to a partition, by their address
+     */
+    public record Result(List<String> silent, Map<String, PartitionInfo> partitions) {
+
+        /** Whether a member leads, or knows one that does. */
+        public boolean hasLeader() {
+            return partitions.values().stream()
+                    .anyMatch(partition -> !partition.leader().isEmpty());
+        }
+
+        /** Whether no change can be stored until a further member starts. */
+        public boolean lacksMajority() {
+            return !hasLeader()
+                    && partitions.values().stream()
+                            .map(PartitionInfo::members)
+                            .allMatch(members -> 2
+                                            * members.stream()
+                                                    .filter(member -> !silent.contains(member))
+                                                    .count()
+                                    <= members.size());
+        }
+
+        /** The addresses that answer, by their partition. More than one partition is a mistake of an operator. */
+        public Collection<List<String>> byPartition() {
+            return partitions.keySet().stream()
+                    .sorted()
+                    .collect(Collectors.groupingBy(address ->
+                            Objects.requireNonNull(partitions.get(address)).id()))
+                    .values();
+        }
+    }
+
+    /** For operators. A node with other keys looks the same as one that does not run. */
+    public static String noAnswerFrom(Collection<String> nodes) {
+        return "no answer from " + String.join(",", nodes)
+                + " (expected: running, with the same clusterSecret and metaTls)";
+    }
+
+    public Result run() {
+        Map<String, Optional<PartitionInfo>> answers = partitionAdmin.askAll(addresses, REST_PATIENCE);
+        return new Result(
+                addresses.stream()
+                        .filter(address -> !answers.containsKey(address))
+                        .toList(),
+                PartitionAdminClient.present(answers));
+    }
+
+    /** The features that all voting members of a result can apply. @throws IOException if one does not answer */
+    public Features commonFeatures(Result result) throws IOException {
+        Set<Feature> common = EnumSet.allOf(Feature.class);
+        for (Map.Entry<String, PartitionInfo> each : result.partitions().entrySet()) {
+            if (each.getValue().members().contains(each.getKey())) {
+                common.retainAll(MemberFeatures.of(
+                        partitionAdmin.query(each.getKey(), each.getValue().id(), MemberFeatures.QUERY)));
+            }
+        }
+        return Features.of(common);
+    }
+}
