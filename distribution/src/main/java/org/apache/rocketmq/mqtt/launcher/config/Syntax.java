@@ -133,7 +133,7 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
         Syntax<String> earlier = oneOf("none", "4", "2.0.0", "3", "9dc8cae3", "2", "d44a9946");
         return new Syntax<>(
                 "none, 2, 3, 4, 5, or a release in docs/operation/upgrade.md",
-                text -> earlier.parse(text.equals("5") ? "none" : text));
+                text -> earlier.parse(text.equals("5") || text.equals("2.1.0") ? "none" : text));
     }
 
     /** The equal word if case is ignored, or else the text itself. */

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CompatibleWithTest {
 
     @ParameterizedTest
-    @CsvSource({"2, d44a9946", "3, 9dc8cae3", "4, 2.0.0"})
+    @CsvSource({"2, d44a9946", "3, 9dc8cae3", "4, 2.0.0", "5, 2.1.0"})
     void formatMeansTheSameAsItsRelease(String format, String release) {
         assertThat(Feature.compatibleWith(read(format))).isEqualTo(Feature.compatibleWith(read(release)));
     }
