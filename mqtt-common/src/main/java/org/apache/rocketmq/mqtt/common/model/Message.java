@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision revision that {@link org.apache.rocketmq.mqtt.common.port.RetainedStore#put} returned; 0 if the
  *     message was not retained before it was stored
  * @param properties properties of MQTT 5.0
+ * @param serial set by a store that keeps it with the message; otherwise null
  */
 public record Message(
         TopicName topic,
@@ -20,7 +21,19 @@ public record Message(
         boolean retain,
         @Nullable ClientId publisher,
         long revision,
-        PublishProperties properties) {
+        PublishProperties properties,
+        @Nullable Serial serial) {
+
+    public Message(
+            TopicName topic,
+            Payload payload,
+            Qos qos,
+            boolean retain,
+            @Nullable ClientId publisher,
+            long revision,
+            PublishProperties properties) {
+        this(topic, payload, qos, retain, publisher, revision, properties, null);
+    }
 
     public Message(TopicName topic, Payload payload, Qos qos, boolean retain, @Nullable ClientId publisher) {
         this(topic, payload, qos, retain, publisher, 0, PublishProperties.NONE);
@@ -32,11 +45,15 @@ public record Message(
     }
 
     public Message withRevision(long newRevision) {
-        return new Message(topic, payload, qos, retain, publisher, newRevision, properties);
+        return new Message(topic, payload, qos, retain, publisher, newRevision, properties, serial);
     }
 
     public Message with(PublishProperties changed) {
-        return new Message(topic, payload, qos, retain, publisher, revision, changed);
+        return new Message(topic, payload, qos, retain, publisher, revision, changed, serial);
+    }
+
+    public Message withSerial(Serial given) {
+        return new Message(topic, payload, qos, retain, publisher, revision, properties, given);
     }
 
     /** The approximate size in memory, in bytes, which limits message windows. */

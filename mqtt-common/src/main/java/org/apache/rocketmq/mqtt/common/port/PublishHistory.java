@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Serial;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,9 @@ public final class PublishHistory {
 
         @Nullable
         Map<TopicName, Last> topics; // null until the first message
+
+        @Nullable
+        Map<TopicName, Serial> serials; // null until the first message of QoS 2
 
         volatile boolean isWithdrawn;
         long lastNanos;
@@ -94,15 +98,25 @@ public final class PublishHistory {
 
     private @Nullable Last replace(TopicName topic, Last next) {
         synchronized (shared) {
-            if (shared.topics == null) {
-                shared.topics = new LinkedHashMap<>(4, USUAL_LOAD, true) {
-                    @Override
-                    protected boolean removeEldestEntry(Map.Entry<TopicName, Last> eldest) {
-                        return size() > MOST;
-                    }
-                };
-            }
+            shared.topics = shared.topics == null ? latestTopics() : shared.topics;
             return shared.topics.put(topic, next);
+        }
+    }
+
+    private static <T> Map<TopicName, T> latestTopics() {
+        return new LinkedHashMap<>(4, USUAL_LOAD, true) {
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<TopicName, T> eldest) {
+                return size() > MOST;
+            }
+        };
+    }
+
+    /** @param key of a message that no earlier connection can have stored. It names the series if that is new */
+    public Serial nextSerial(TopicName topic, String key) {
+        synchronized (shared) {
+            shared.serials = shared.serials == null ? latestTopics() : shared.serials;
+            return shared.serials.compute(topic, (same, last) -> last == null ? new Serial(key, 0) : last.next());
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Serial;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +21,18 @@ final class PublishHistoryTest {
         assertThat(history.stored(message("a", 1), "broker-b")).isFalse();
         assertThat(history.stored(message("b", 1), "broker-b")).isFalse();
         assertThat(history.stored(message("a", 0), "broker-b")).isTrue();
+    }
+
+    @Test
+    void aForgottenTopicBeginsAnotherSeries() {
+        TopicName topic = new TopicName("a");
+        assertThat(history.nextSerial(topic, "first")).isEqualTo(new Serial("first", 0));
+        assertThat(history.afterDelivery(true).nextSerial(topic, "second")).isEqualTo(new Serial("first", 1));
+        for (int i = 0; i < PublishHistory.MOST; i++) {
+            assertThat(history.nextSerial(new TopicName("b" + i), "k" + i).number())
+                    .isZero();
+        }
+        assertThat(history.nextSerial(topic, "third")).isEqualTo(new Serial("third", 0));
     }
 
     @Test

@@ -46,6 +46,11 @@ public record Formats(Nodes nodes) {
         return nodes.allSupport(Feature.FLEETS);
     }
 
+    /** Whether the next gateway of a session knows a packet id that was reserved for a message to the client. */
+    public boolean hasReservedIds() {
+        return nodes.allSupport(Feature.FORMAT_5);
+    }
+
     /** Earlier releases forget in a crash that they have sent a message of QoS 2 from memory. */
     public boolean sendsQos2FromMemory() {
         return nodes.allSupport(Feature.FLEETS);

@@ -81,6 +81,11 @@ public final class Absence {
         return message.storedAtMillis() <= endMillis && message.commitLogOffset() < latestEnd.at(broker);
     }
 
+    /** False only if a log position is certainly that of a message from after the absence. No clock decides that. */
+    boolean mayEndBehind(long position, String broker) {
+        return latestEnd.at(broker) == 0 || position < latestEnd.at(broker);
+    }
+
     /** Where the log of a broker ended; {@link StartPoint#UNKNOWN} if the broker has not told it in time. */
     long end(String broker) {
         return end.at(broker);

@@ -50,6 +50,13 @@ final class Inflight {
     private final Gauge gauge;
     private final MemoryBudget budget;
     private int lastId;
+
+    /** See {@link ReservedId}; 0 if there is none. */
+    private int reservedId;
+
+    /** Whether the client may have a message with that id. */
+    private boolean isReservedIdInherited;
+
     private long bytesInMemory;
     private long retainedBytes;
     private long lastNumber;
@@ -78,19 +85,57 @@ final class Inflight {
      * @param unsent messages in flight that do not count, because they were not sent on this connection
      */
     int room(int unsent) {
-        return Math.max(0, window - deliveries.size() - givenBack.size() + overdue.size() + unsent);
+        int inherited = isReservedIdInherited && window > 1 ? 1 : 0; // other messages may be before it in the log
+        return Math.max(0, window - deliveries.size() - givenBack.size() - inherited + overdue.size() + unsent);
     }
 
     int freePacketIds() {
-        return LAST_PACKET_ID - deliveries.size() - moved.size() - givenBack.size();
+        return LAST_PACKET_ID - deliveries.size() - moved.size() - givenBack.size() - (reservedId == 0 ? 0 : 1);
     }
 
     /** Adds a message under an unused packet id [MQTT-2.3.1-1] [MQTT-2.3.1-4]. */
     Delivery add(Qos qos, Source source, long nowMillis) {
+        Delivery delivery = new Delivery(nextId(), qos, false, source);
+        put(delivery, nowMillis);
+        return delivery;
+    }
+
+    private int nextId() {
         do {
             lastId = lastId == LAST_PACKET_ID ? 1 : lastId + 1;
-        } while (deliveries.containsKey(keyOf(lastId)) || moved.containsKey(lastId) || givenBack.contains(lastId));
-        Delivery delivery = new Delivery(lastId, qos, false, source);
+        } while (deliveries.containsKey(keyOf(lastId))
+                || moved.containsKey(lastId)
+                || givenBack.contains(lastId)
+                || lastId == reservedId);
+        return lastId;
+    }
+
+    /** Keeps one packet id from {@link #add}. Returns false if the window cannot spare an id, or a place after a crash. */
+    boolean reserve() {
+        if (reservedId == 0 && window > 1 && window < LAST_PACKET_ID && freePacketIds() > 0) {
+            reservedId = nextId();
+        }
+        return reservedId != 0;
+    }
+
+    void reserveInherited(int packetId) {
+        reservedId = packetId;
+        isReservedIdInherited = true;
+    }
+
+    int reservedId() {
+        return reservedId;
+    }
+
+    boolean isInherited(int packetId) {
+        return isReservedIdInherited && packetId == reservedId;
+    }
+
+    /** Adds a message of QoS 2 under the reserved packet id. */
+    Delivery addReserved(Source source, long nowMillis) {
+        Delivery delivery = new Delivery(reservedId, Qos.EXACTLY_ONCE, false, source);
+        reservedId = 0;
+        isReservedIdInherited = false;
         put(delivery, nowMillis);
         return delivery;
     }
@@ -98,11 +143,11 @@ final class Inflight {
     /** Adds a message that was in flight on the client's last connection. */
     void restore(Delivery delivery) {
         put(delivery, 0);
+        lastId = delivery.packetId();
     }
 
     private void put(Delivery delivery, long sentAtMillis) {
         deliveries.put(keyOf(delivery.packetId()), new Sent(delivery, sentAtMillis, ++lastNumber));
-        lastId = delivery.packetId();
         countMemory(delivery, 1);
         gauge.up();
     }

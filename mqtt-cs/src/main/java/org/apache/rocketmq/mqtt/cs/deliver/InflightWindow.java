@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.state.RetainedReference;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -12,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.deliver.AckTimeouts.Wait;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,13 @@ final class InflightWindow {
     private @Nullable AckTimeouts timeouts;
     private @Nullable RetryQueue retries;
     private @Nullable RecordedAhead ahead;
+
+    @Nullable
+    ReservedId reserved;
+
+    /** Null unless the session may have a {@link ReservedId}. */
+    @Nullable
+    BooleanSupplier mayReserve;
 
     /** False while the connection is about to move. */
     boolean recordsAhead = true;
@@ -138,6 +147,30 @@ final class InflightWindow {
             context.writer.add(new SessionChange.Sent(delivery));
         }
         return delivery.packetId();
+    }
+
+    /** Like {@link #add} for a message of QoS 2 of a queue. Returns null, and adds nothing, unless its id is reserved. */
+    @Nullable
+    Delivery addIfReserved(StoredMessage message, QueueDelivery queue, List<QueueSubscription> overlaps) {
+        ReservedId id = message.message().serial() == null ? reserved : reserved();
+        if (id == null || !id.isFor(message, queue, overlaps)) {
+            return null;
+        }
+        Delivery delivery = inflight().addReserved(queue.sourceOf(message), context.loop.scheduler.nowMillis());
+        startTimeouts();
+        context.writer.add(new SessionChange.Sent(delivery));
+        return delivery;
+    }
+
+    @Nullable
+    ReservedId reserved() {
+        if (reserved == null && mayReserve != null) {
+            reserved = new ReservedId(context, inflight(), mayReserve, unused -> {
+                context.writer.add(new SessionChange.Sent(unused));
+                releaseUnsent(unused.packetId());
+            });
+        }
+        return reserved;
     }
 
     /** Adds a message of QoS 1 or 2 that a shared group keeps. */
@@ -240,6 +273,9 @@ final class InflightWindow {
 
     /** @param sendPubRel called when the PUBREC is stored, so that the message will not be sent again */
     void pubRec(int packetId, Runnable sendPubRel) {
+        if (inflight != null && inflight.isInherited(packetId)) {
+            return; // after a PUBREL, the client would take the repeat of its message for a new one
+        }
         if (inflight == null || !inflight.release(packetId)) {
             context.meters.unexpectedAcks.increment();
             sendPubRel.run();
@@ -249,6 +285,9 @@ final class InflightWindow {
             releasing = releasing instanceof HashSet ? releasing : new HashSet<>();
             releasing.add(packetId);
             onRoom.run(); // first, so that the next message shares the write
+            if (reserved != null) {
+                reserved.reserve();
+            }
             context.writer.add(new SessionChange.Released(packetId));
             context.writer.flush(() -> {
                 releasing.remove(packetId);
@@ -283,15 +322,19 @@ final class InflightWindow {
                 && (why == Omission.DENIED
                         || why == Omission.TOO_OLD
                         || (delivery.source() instanceof Delivery.Held held && RetainedReference.is(held)))) {
-            // The client may have the message, and would ignore the next one with this packet id [MQTT-4.3.3-2].
-            pubRec(delivery.packetId(), () -> {
-                context.output.repeatRelease(delivery.packetId());
-                context.output.flush();
-            });
+            releaseUnsent(delivery.packetId());
         } else {
             inflight().remove(delivery.packetId());
             completed(delivery.packetId());
         }
+    }
+
+    /** The client may have the message, and would ignore the next one with this packet id [MQTT-4.3.3-2]. */
+    private void releaseUnsent(int packetId) {
+        pubRec(packetId, () -> {
+            context.output.repeatRelease(packetId);
+            context.output.flush();
+        });
     }
 
     void writabilityChanged() {

@@ -12,7 +12,6 @@ import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
-import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
@@ -182,6 +181,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (!subscription.isEnding) {
             context.writer.progressed(this);
             storeKnownEntryIfDue();
+            if (window.reserved != null) {
+                window.reserved.moved(this);
+            }
         }
     }
 
@@ -314,11 +316,18 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (context.receiver.acknowledgesAll()) {
             return Qos.AT_LEAST_ONCE;
         }
+        if (mayHaveSent(stored, others)) {
+            return Qos.EXACTLY_ONCE;
+        }
         Qos granted = subscription.granted;
         for (QueueSubscription other : others) {
             granted = other.granted.level() > granted.level() ? other.granted : granted; // [MQTT-3.3.5-1]
         }
         return stored.message().qos().min(granted);
+    }
+
+    private boolean mayHaveSent(StoredMessage stored, List<QueueSubscription> others) {
+        return window.reserved != null && window.reserved.mayHaveSent(stored, this, others);
     }
 
     /** @param next the result of the last {@link #peek} */
@@ -385,7 +394,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                 StoredMessage unused = overlap.peek(); // moves its position behind the message
             }
         }
-        send(next, qos, subscription.optionsWith(others), mustWait);
+        send(next, qos, others, mustWait);
         return Result.SENT;
     }
 
@@ -420,7 +429,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                         OutgoingMessage.single(later.message(), qos, 0, sourceOf(later), subscription.options));
     }
 
-    private Delivery.Queued sourceOf(StoredMessage stored) {
+    Delivery.Queued sourceOf(StoredMessage stored) {
         return new Delivery.Queued(queue(), broker, stored.offset(), stored.commitLogOffset());
     }
 
@@ -457,22 +466,26 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         onMoved();
     }
 
-    private void send(StoredMessage stored, Qos qos, List<SubscriptionOptions> options, boolean mustWait) {
+    private void send(StoredMessage stored, Qos qos, List<QueueSubscription> others, boolean mustWait) {
         Delivery.Queued source = sourceOf(stored);
-        int packetId = window.add(qos, source);
+        boolean isRepeated = mayHaveSent(stored, others);
+        Delivery reserved = qos == Qos.EXACTLY_ONCE ? window.addIfReserved(stored, this, others) : null;
+        int packetId = reserved == null ? window.add(qos, source) : reserved.packetId();
         onMoved();
         OutgoingMessage message = new OutgoingMessage(
                 stored.message(),
                 qos,
                 packetId,
                 source,
-                options,
+                subscription.optionsWith(others),
                 stored.storedAtMillis(),
                 Expiry.whileConnected(stored),
-                false,
+                isRepeated,
                 subscription.hasOtherReaders());
         if (mustWait) {
             window.ahead().add(message);
+        } else if (reserved != null) {
+            context.output.writeReserved(message, () -> window.inflight().isUnchanged(reserved));
         } else {
             context.output.write(message);
         }
@@ -527,6 +540,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
         if (why != Omission.STORED_WHILE_AWAY && why != Omission.AWAY_AT_QOS_0) {
             onMoved();
+            if (window.reserved != null && !subscription.isEnding) {
+                window.reserved.omitted(message, this);
+            }
         }
     }
 

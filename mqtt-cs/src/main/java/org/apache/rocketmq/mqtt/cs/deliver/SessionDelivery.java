@@ -172,6 +172,9 @@ public final class SessionDelivery {
                 retained.stop(subscription);
             }
             merges.remove(subscription);
+            if (window.reserved != null) {
+                window.reserved.unsubscribed(subscription.queue);
+            }
         }
     }
 
@@ -191,16 +194,35 @@ public final class SessionDelivery {
         }
     }
 
+    /** Lets a client's stored session have a {@link ReservedId}, which it uses while the test passes. */
+    public void reserveIdsWhile(BooleanSupplier isAllowed) {
+        window.mayReserve = isAllowed;
+    }
+
+    /** To be called when the subscriptions are resumed. */
+    public void resumeReservedId(SessionState state, Absence absence) {
+        ReservedId reserved = SessionField.RESERVED_ID.isIn(state) ? window.reserved() : null;
+        if (reserved != null) {
+            reserved.inherit(
+                    state,
+                    absence,
+                    subscriptions.stream().map(each -> each.queue).toList());
+        }
+    }
+
     /** Counts, logs and reports the messages of the resumed subscriptions that brokers have deleted meanwhile. */
     public void countExpired(SessionState state, Consumer<MessagesExpired> listener) {
         subscriptions.forEach(each -> new ExpiryCheck(context).resume(each, state, listener));
     }
 
-    /** Adds to the last changes of the session its known entries, and what {@link #countExpired} needs. To be called before {@link #close}. */
+    /** Adds to the last changes of the session its known entries, the end of its reserved id, and what {@link #countExpired} needs. To be called before {@link #close}. */
     public List<SessionChange> withOffsets(List<SessionChange> unwritten) {
         List<SessionChange> offsets = new ExpiryCheck(context).lastChanges(subscriptions);
         for (String broker : context.loop.queues.recentPoint().marks().keySet()) {
             subscriptions.forEach(each -> each.storeKnownEntry(broker, offsets::add));
+        }
+        if (window.reserved != null) {
+            offsets.addAll(window.reserved.cancel());
         }
         return offsets.isEmpty()
                 ? unwritten

@@ -93,6 +93,19 @@ final class SessionOutput {
         send(message);
     }
 
+    /**
+     * Writes a message whose {@link ReservedId} is recorded.
+     *
+     * @param isUnanswered asked if it has waited for earlier ones: the client may have it from its last connection
+     */
+    void writeReserved(OutgoingMessage message, BooleanSupplier isUnanswered) {
+        if (isWaiting()) {
+            writeWhenMoved(message, isUnanswered);
+        } else {
+            writeRecorded(message);
+        }
+    }
+
     /** Writes a message in flight again, which is recorded already. */
     void repeat(OutgoingMessage message) {
         meters.redelivered.increment();

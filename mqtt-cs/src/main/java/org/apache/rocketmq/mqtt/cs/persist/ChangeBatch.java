@@ -78,9 +78,7 @@ final class ChangeBatch {
         // The store may not have the message yet, and would ignore its release.
         sent.put(
                 packetId,
-                change instanceof SessionChange.Released
-                                && before instanceof SessionChange.Sent unwritten
-                                && unwritten.delivery().qos() == Qos.AT_LEAST_ONCE
+                change instanceof SessionChange.Released && before instanceof SessionChange.Sent unwritten
                         ? new SessionChange.Sent(unwritten.delivery().release())
                         : change);
     }
@@ -164,7 +162,8 @@ final class ChangeBatch {
         for (SessionChange change : sent.values()) {
             if (change instanceof SessionChange.Taken
                     || (change instanceof SessionChange.Sent message
-                            && message.delivery().qos() == Qos.EXACTLY_ONCE)) {
+                            && message.delivery().qos() == Qos.EXACTLY_ONCE
+                            && !message.delivery().released())) {
                 count++;
             }
         }

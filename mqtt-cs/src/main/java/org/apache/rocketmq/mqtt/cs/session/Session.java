@@ -126,6 +126,10 @@ final class Session {
                         .open(ownership.slot().claim(), ownership.owner(), owned.unwritten(), this::writeRefused)
                 : SessionWriter.NONE;
         this.delivery = deliveries.apply(writer);
+        if (writer.isStored()) { // without a lease, the client's next connection does not wait for this one
+            delivery.reserveIdsWhile(() ->
+                    node.formats().hasReservedIds() && node.ports().nodes().isLeaseSure());
+        }
         SubscriptionContext context = new SubscriptionContext(
                 connection,
                 ownership.owner(),
@@ -432,6 +436,7 @@ final class Session {
             delivery.resumeRetries(retries, absence, SessionField.UNWANTED_COPIES.valuesIn(state));
         }
         delivery.skipSent(state);
+        delivery.resumeReservedId(state, absence);
         delivery.countExpired(state, events::messagesExpired);
     }
 

@@ -36,6 +36,11 @@ public record EarlierFormats(Nodes nodes) implements Formats {
     }
 
     @Override
+    public boolean hasSerials() {
+        return nodes.allSupport(Feature.FORMAT_5);
+    }
+
+    @Override
     public boolean hasBuckets() {
         return nodes.allSupport(Feature.BUCKETS);
     }

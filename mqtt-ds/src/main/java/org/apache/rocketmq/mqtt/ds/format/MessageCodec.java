@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
+import org.apache.rocketmq.mqtt.common.model.Serial;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -118,6 +119,10 @@ public final class MessageCodec {
         if (message.revision() > 0) {
             properties.put(MessageProperties.REVISION, Long.toString(message.revision()));
         }
+        Serial serial = message.serial();
+        if (serial != null) {
+            properties.put(MessageProperties.SERIAL, serial.series() + ' ' + serial.number());
+        }
         ReceiptRequest receipt = message.properties().receipt();
         if (receipt != null) {
             properties.put(MessageProperties.RECEIPT_OF, receipt.text());
@@ -182,7 +187,18 @@ public final class MessageCodec {
                 Boolean.parseBoolean(stored.getUserProperty(MessageProperties.RETAIN)),
                 client == null ? null : validClient(stored, client),
                 revisionOf(stored),
-                propertiesOf(stored, topicLength, fault -> {}));
+                propertiesOf(stored, topicLength, fault -> {}),
+                serialOf(stored));
+    }
+
+    /** A service's message with copied properties is another message. */
+    private static @Nullable Serial serialOf(MessageExt stored) {
+        String text = stored.getProperty(MessageProperties.SERIAL);
+        int space = text == null ? -1 : text.indexOf(' ');
+        long number = text == null || space < 0 ? -1 : numberIn(text.substring(space + 1), Serial.MAX_NUMBER);
+        return text == null || number < 0 || !isFromGateway(stored)
+                ? null
+                : new Serial(text.substring(0, space), number);
     }
 
     /** The values of MQTT 5.0 properties that {@link #decode} leaves out since they are not valid, for log lines. */

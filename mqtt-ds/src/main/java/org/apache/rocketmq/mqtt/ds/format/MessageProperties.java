@@ -32,6 +32,9 @@ public final class MessageProperties {
     /** Set by gateways: the revision of a retained message, see {@code Message.revision}. */
     static final String REVISION = "mqttRevision";
 
+    /** Set by gateways on messages of QoS 2: the series and the number of a {@code Serial}, with a space between. */
+    static final String SERIAL = "mqttSerial";
+
     /** true if the payload is empty. RocketMQ does not accept an empty body, so the body is then one byte to ignore. */
     public static final String EMPTY = "IS_EMPTY_MSG";
 

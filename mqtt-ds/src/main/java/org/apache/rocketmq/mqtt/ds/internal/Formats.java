@@ -33,6 +33,11 @@ public interface Formats {
         return List.of();
     }
 
+    /** Whether a message of QoS 2 gets a serial. */
+    default boolean hasSerials() {
+        return true;
+    }
+
     default boolean hasBuckets() {
         return true;
     }

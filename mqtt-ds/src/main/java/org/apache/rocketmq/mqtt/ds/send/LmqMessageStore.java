@@ -64,6 +64,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
     private final SendSettings settings;
     private final ParentTopics parents;
     private final QueueDirectory queues;
+    private final Formats formats;
     private final Meters.Timer storeLatency;
     private final Meters.Counter overflowCopies;
     private final Meters.Counter dispatched;
@@ -149,6 +150,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         this.routeCheck = new RouteCheck(queues.routes());
         this.routeRequests = new RouteRequestWriter(
                 senders, directories.nodes(), RouteCopy.of(queues.routes()), pendingBytes, meters);
+        this.formats = directories.formats();
         this.storeLatency = meters.timer("mqtt_store_latency");
         this.overflowCopies = meters.counter("mqtt_store_overflow_copies");
         this.dispatched = meters.counter("mqtt_store_dispatched");
@@ -212,7 +214,12 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
     @Override
     public CompletionStage<Void> appendOnce(Message message, String key, boolean mayBeStored, BooleanSupplier permit) {
         PublishHistory history = permit instanceof PublishStore.Attempt attempt ? attempt.history() : null;
-        return append(message, new Once(key, mayBeStored, permit), history);
+        // A receipt needs a session that has recorded the message.
+        boolean getsSerial = !mayBeStored && message.properties().receipt() == null && formats.hasSerials();
+        return append(
+                history != null && getsSerial ? message.withSerial(history.nextSerial(message.topic(), key)) : message,
+                new Once(key, mayBeStored, permit),
+                history);
     }
 
     private CompletionStage<Void> append(

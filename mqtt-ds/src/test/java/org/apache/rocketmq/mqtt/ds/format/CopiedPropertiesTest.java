@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Serial;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,18 @@ final class CopiedPropertiesTest {
             assertThat(MessageCodec.isCopy(stored)).isFalse();
             assertThat(asRead(stored).publisher()).isEqualTo(STATE.publisher());
         }
+    }
+
+    @Test
+    void onlyTheOriginalHasItsSerial() {
+        Message original = STATE.withSerial(new Serial("7-0", 3));
+
+        assertThat(asRead(stored(MessageCodec.encode(original, "key"))).serial())
+                .isEqualTo(original.serial());
+        assertThat(MessageCodec.decode(copy(original, "demo", Map.of())))
+                .extracting(Message::serial)
+                .isNull();
+        assertThat(asRead(copy(original, "demo", Map.of())).serial()).isNull();
     }
 
     @Test

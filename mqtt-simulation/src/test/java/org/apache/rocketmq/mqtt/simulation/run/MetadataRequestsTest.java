@@ -76,8 +76,12 @@ final class MetadataRequestsTest {
         assertThat(requestsOf(telemetry)).containsExactly("WriteProgress", "WriteProgress");
         assertThat(requestsOf(telemetry)).containsExactly("WriteProgress"); // its packet id is reserved
 
-        assertThat(requestsOf(new Action.Publish(BACKEND, Content.of("a/1/cmd", 2))))
-                .containsExactly("WriteProgress", "WriteProgress", "WriteProgress");
+        // before PUBLISH, before PUBREL, and with the next commit after PUBCOMP
+        Action command = new Action.Publish(BACKEND, Content.of("a/1/cmd", 2));
+        assertThat(requestsOf(command)).containsExactly("WriteProgress", "WriteProgress", "WriteProgress");
+        assertThat(requestsOf(command)).containsExactly("WriteProgress", "WriteProgress", "WriteProgress");
+        assertThat(requestsOf(command)).containsExactly("WriteProgress", "WriteProgress"); // its packet id is reserved
+        assertThat(requestsOf(command)).containsExactly("WriteProgress", "WriteProgress");
     }
 
     /** The commands and then the queries, each by name. */

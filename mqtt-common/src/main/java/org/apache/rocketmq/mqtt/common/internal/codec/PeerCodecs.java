@@ -44,7 +44,7 @@ public final class PeerCodecs {
     /** Added if the last user property is the {@link ReceiptRequest}. Earlier builds take it for an ordinary one. */
     private static final int WITH_RECEIPT = 4;
 
-    /** A message without its revision. */
+    /** A message without its revision and its serial. */
     public static final Codec<Message> MESSAGE = Codec.record(
             Message.class,
             TOPIC,
@@ -53,7 +53,8 @@ public final class PeerCodecs {
             Codec.FLAG,
             TEXT.as(ClientId::new, ClientId::value).optional(),
             Codec.implied(0L),
-            Codec.of(PeerCodecs::writeProperties, PeerCodecs::readProperties));
+            Codec.of(PeerCodecs::writeProperties, PeerCodecs::readProperties),
+            Codec.implied(null));
 
     /** The metadata stores this format too. */
     public static final Codec<Person> PERSON = Codec.record(

@@ -37,7 +37,11 @@ public record SessionField(QueueName name) {
      */
     public static final SessionField NEVER_CONNECTED = named("$never-connected");
 
-    private static final Set<SessionField> FIXED = Set.of(UNFINISHED_SENDS, UNWANTED_COPIES, NEVER_CONNECTED);
+    /** The packet id that is reserved for an expected message of QoS 2 to the client. */
+    public static final SessionField RESERVED_ID = named("$reserved-id");
+
+    private static final Set<SessionField> FIXED =
+            Set.of(UNFINISHED_SENDS, UNWANTED_COPIES, NEVER_CONNECTED, RESERVED_ID);
 
     private static final String RETAINED = "$retained-";
 

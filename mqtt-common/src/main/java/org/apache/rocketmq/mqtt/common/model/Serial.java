@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.model;
+
+/**
+ * Identifies a message of QoS 2 among those that one connection publishes to one topic. No two messages have the same
+ * serial, so a session can name a message before it is published.
+ *
+ * @param series the unique key of the first of these messages, without spaces
+ * @param number counts them from 0
+ */
+public record Serial(String series, long number) {
+
+    /** More than a connection can publish. It leaves room for a packet id in the same {@code long}. */
+    public static final long MAX_NUMBER = 1L << 46;
+
+    public Serial next() {
+        return new Serial(series, number + 1);
+    }
+}

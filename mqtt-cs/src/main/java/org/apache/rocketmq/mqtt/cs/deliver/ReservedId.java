@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.Serial;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The packet id that a stored session has reserved for the message of QoS 2 that it expects next, so that this message
+ * need not wait for a write. The write of a PUBREC stores the reservation, which names the message by its {@link Serial}.
+ * No other message gets the id.
+ *
+ * <p>After a crash, the client may have the message, and the session does not know. So an inherited reservation ends only
+ * when the message is sent with its id, or certainly will not be sent: then the client gets a PUBREL [MQTT-4.3.3-2]. See
+ * ADR 050. Event loop only; ends with the session.
+ */
+final class ReservedId {
+    private static final SessionField FIELD = SessionField.RESERVED_ID;
+    private static final int ID_BITS = 16;
+
+    private final DeliveryContext context;
+    private final Inflight inflight;
+    private final BooleanSupplier isAllowed;
+    private final Consumer<Delivery> onUnused;
+
+    /** The message that has the id; null if none has. */
+    private @Nullable Expected owner;
+
+    private boolean isWritten;
+
+    /** Null unless the reservation is that of an earlier connection. */
+    private @Nullable Absence inheritedAfter;
+
+    /** The last message that was written to the field; null if the session has no such field. */
+    private @Nullable Expected inField;
+
+    /** The successor of the last message of QoS 2, and whether that message was expected too. */
+    private @Nullable Expected next;
+
+    private boolean isSteady;
+
+    /** In the field, the key has the series, the broker and the queue. The value has the number and the packet id. */
+    private record Expected(Serial serial, String broker, QueueName queue) {
+
+        static Expected of(String key, long value) {
+            String[] parts = key.split(" ", 3);
+            return new Expected(new Serial(parts[0], value >>> ID_BITS), parts[1], new QueueName(parts[2]));
+        }
+
+        String key() {
+            return serial.series() + ' ' + broker + ' ' + queue.value();
+        }
+
+        boolean isIn(QueueDelivery source) {
+            return queue.equals(source.queue()) && broker.equals(source.broker());
+        }
+    }
+
+    /**
+     * @param isAllowed whether a reservation may be made, and a message be sent without a write
+     * @param onUnused gets an id that the client may have, for a message that is not sent
+     */
+    ReservedId(DeliveryContext context, Inflight inflight, BooleanSupplier isAllowed, Consumer<Delivery> onUnused) {
+        this.context = context;
+        this.inflight = inflight;
+        this.isAllowed = isAllowed;
+        this.onUnused = onUnused;
+    }
+
+    /** To be called when the subscriptions are resumed, and before any message is sent. */
+    void inherit(SessionState state, Absence absence, List<QueueName> subscribed) {
+        for (Map.Entry<String, Long> field : FIELD.valuesIn(state).entrySet()) {
+            int packetId = (int) (field.getValue() & 0xFFFF);
+            inField = Expected.of(field.getKey(), field.getValue());
+            if (state.inflight().stream().anyMatch(sent -> sent.packetId() == packetId)) {
+                clear(); // the message was recorded
+            } else {
+                owner = inField;
+                inheritedAfter = absence;
+                inflight.reserveInherited(packetId);
+                if (!subscribed.contains(owner.queue)) {
+                    unsubscribed(owner.queue);
+                }
+            }
+        }
+    }
+
+    /** To be called before the write of a PUBREC. */
+    void reserve() {
+        Expected wanted = next;
+        if (wanted == null
+                || !isSteady
+                || wanted.equals(owner)
+                || inheritedAfter != null
+                || !isAllowed.getAsBoolean()
+                || !inflight.reserve()) {
+            return;
+        }
+        if (inField != null && !inField.key().equals(wanted.key())) {
+            context.writer.add(FIELD.removal());
+        }
+        owner = wanted;
+        inField = wanted;
+        isWritten = false;
+        context.writer.add(FIELD.put(wanted.key(), wanted.serial.number() << ID_BITS | inflight.reservedId()));
+        context.writer.flush(() -> isWritten |= wanted.equals(owner));
+    }
+
+    /** Whether an earlier connection may have sent the message with the reserved id. It then keeps its QoS. */
+    boolean mayHaveSent(StoredMessage message, QueueDelivery source, List<QueueSubscription> overlaps) {
+        return inheritedAfter != null
+                && isOwner(message, source, overlaps)
+                && inheritedAfter.mayEndBehind(message.commitLogOffset(), source.broker());
+    }
+
+    /**
+     * A message is about to be sent with QoS 2. Returns whether it gets the reserved id. A new reservation serves one
+     * subscription only, so that no other has to be read before it can end.
+     */
+    boolean isFor(StoredMessage message, QueueDelivery source, List<QueueSubscription> overlaps) {
+        boolean isOwner = isOwner(message, source, overlaps)
+                && (inheritedAfter != null || (isWritten && overlaps.isEmpty() && isAllowed.getAsBoolean()));
+        Serial serial = overlaps.isEmpty() ? message.message().serial() : null;
+        isSteady = isOwner || (next != null && next.serial.equals(serial));
+        next = serial == null ? null : new Expected(serial.next(), source.broker(), source.queue());
+        if (isOwner) {
+            owner = null;
+            inheritedAfter = null;
+        }
+        return isOwner;
+    }
+
+    private boolean isOwner(StoredMessage message, QueueDelivery source, List<QueueSubscription> overlaps) {
+        Expected expected = owner;
+        return expected != null
+                && expected.serial.equals(message.message().serial())
+                && expected.broker.equals(source.broker())
+                && (expected.queue.equals(source.queue())
+                        || overlaps.stream().anyMatch(other -> expected.queue.equals(other.queue)));
+    }
+
+    /** The queue has passed a message without sending it, and the writer knows that. */
+    void omitted(StoredMessage message, QueueDelivery source) {
+        if (isOwner(message, source, List.of())) {
+            endInherited(message.commitLogOffset());
+        }
+    }
+
+    /** Earlier connections were sent no message behind the absence. The first one there shows that all before are read. */
+    void moved(QueueDelivery source) {
+        if (inheritedAfter != null
+                && owner != null
+                && owner.isIn(source)
+                && !inheritedAfter.mayEndBehind(source.sentUpTo() - 1, source.broker())) {
+            endInherited(source.sentUpTo() - 1);
+        }
+    }
+
+    void unsubscribed(QueueName queue) {
+        if (owner != null && owner.queue.equals(queue)) {
+            endInherited(0);
+        }
+    }
+
+    /** @param passed a log position that the queue does not deliver */
+    private void endInherited(long passed) {
+        Expected unsent = owner;
+        if (inheritedAfter != null && unsent != null) {
+            owner = null;
+            inheritedAfter = null;
+            clear();
+            onUnused.accept(inflight.addReserved(new Delivery.Queued(unsent.queue, unsent.broker, -1, passed), 0));
+        }
+    }
+
+    private void clear() {
+        inField = null;
+        context.writer.add(FIELD.removal());
+    }
+
+    /** For the end of the connection. Its other last changes have the message, if it was sent. */
+    List<SessionChange> cancel() {
+        return inField == null || inheritedAfter != null ? List.of() : List.of(FIELD.removal());
+    }
+}
