@@ -140,6 +140,7 @@ final class ReservedIdsTest {
             case SECOND_CRASH -> cluster.gateway(1).crash(Duration.ofSeconds(5));
         }
         pass(30_000);
+        perform(new Action.Publish(OTHER, Content.of("a/x", 1)), 1_000); // the queue is read now at the latest
         perform(new Action.Subscribe(READER, change == Change.OVERLAP ? "a/+" : "a/x", 2, List.of()), 1_000);
         if (change == Change.OVERLAP) {
             perform(new Action.Unsubscribe(READER, "a/x"), 1_000);
