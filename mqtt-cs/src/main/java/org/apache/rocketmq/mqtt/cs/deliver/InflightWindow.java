@@ -9,11 +9,11 @@ import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.state.RetainedReference;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
-import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.deliver.AckTimeouts.Wait;
 import org.jspecify.annotations.Nullable;
@@ -151,12 +151,12 @@ final class InflightWindow {
 
     /** Like {@link #add} for a message of QoS 2 of a queue. Returns null, and adds nothing, unless its id is reserved. */
     @Nullable
-    Delivery addIfReserved(StoredMessage message, QueueDelivery queue, List<QueueSubscription> overlaps) {
-        ReservedId id = message.message().serial() == null ? reserved : reserved();
-        if (id == null || !id.isFor(message, queue, overlaps)) {
+    Delivery addIfReserved(Message message, Delivery.Queued source, List<QueueName> overlaps) {
+        ReservedId id = message.serial() == null ? reserved : reserved();
+        if (id == null || !id.isFor(message, source, overlaps)) {
             return null;
         }
-        Delivery delivery = inflight().addReserved(queue.sourceOf(message), context.loop.scheduler.nowMillis());
+        Delivery delivery = inflight().addReserved(source, context.loop.scheduler.nowMillis());
         startTimeouts();
         context.writer.add(new SessionChange.Sent(delivery));
         return delivery;

@@ -327,7 +327,15 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     private boolean mayHaveSent(StoredMessage stored, List<QueueSubscription> others) {
-        return window.reserved != null && window.reserved.mayHaveSent(stored, this, others);
+        return window.reserved != null
+                && window.reserved.isInherited()
+                && window.reserved.mayHaveSent(stored.message(), sourceOf(stored), queuesOf(others));
+    }
+
+    private static List<QueueName> queuesOf(List<QueueSubscription> others) {
+        return others.isEmpty()
+                ? List.of()
+                : others.stream().map(other -> other.queue).toList();
     }
 
     /** @param next the result of the last {@link #peek} */
@@ -429,7 +437,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                         OutgoingMessage.single(later.message(), qos, 0, sourceOf(later), subscription.options));
     }
 
-    Delivery.Queued sourceOf(StoredMessage stored) {
+    private Delivery.Queued sourceOf(StoredMessage stored) {
         return new Delivery.Queued(queue(), broker, stored.offset(), stored.commitLogOffset());
     }
 
@@ -469,7 +477,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     private void send(StoredMessage stored, Qos qos, List<QueueSubscription> others, boolean mustWait) {
         Delivery.Queued source = sourceOf(stored);
         boolean isRepeated = mayHaveSent(stored, others);
-        Delivery reserved = qos == Qos.EXACTLY_ONCE ? window.addIfReserved(stored, this, others) : null;
+        Delivery reserved =
+                qos == Qos.EXACTLY_ONCE ? window.addIfReserved(stored.message(), source, queuesOf(others)) : null;
         int packetId = reserved == null ? window.add(qos, source) : reserved.packetId();
         onMoved();
         OutgoingMessage message = new OutgoingMessage(
@@ -484,10 +493,12 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                 subscription.hasOtherReaders());
         if (mustWait) {
             window.ahead().add(message);
-        } else if (reserved != null) {
-            context.output.writeReserved(message, () -> window.inflight().isUnchanged(reserved));
-        } else {
+        } else if (reserved == null) {
             context.output.write(message);
+        } else if (context.output.isWaiting()) { // meanwhile the client may answer the copy of its last connection
+            context.output.writeWhenMoved(message, () -> window.inflight().isUnchanged(reserved));
+        } else {
+            context.output.writeRecorded(message);
         }
     }
 
@@ -541,7 +552,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (why != Omission.STORED_WHILE_AWAY && why != Omission.AWAY_AT_QOS_0) {
             onMoved();
             if (window.reserved != null && !subscription.isEnding) {
-                window.reserved.omitted(message, this);
+                window.reserved.omitted(message.message(), sourceOf(message));
             }
         }
     }

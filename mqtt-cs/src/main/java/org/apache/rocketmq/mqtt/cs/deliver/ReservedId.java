@@ -7,11 +7,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.Serial;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
-import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,10 +59,6 @@ final class ReservedId {
 
         String key() {
             return serial.series() + ' ' + broker + ' ' + queue.value();
-        }
-
-        boolean isIn(QueueDelivery source) {
-            return queue.equals(source.queue()) && broker.equals(source.broker());
         }
     }
 
@@ -115,21 +112,25 @@ final class ReservedId {
         context.writer.flush(() -> isWritten |= wanted.equals(owner));
     }
 
+    boolean isInherited() {
+        return inheritedAfter != null;
+    }
+
     /** Whether an earlier connection may have sent the message with the reserved id. It then keeps its QoS. */
-    boolean mayHaveSent(StoredMessage message, QueueDelivery source, List<QueueSubscription> overlaps) {
+    boolean mayHaveSent(Message message, Delivery.Queued source, List<QueueName> overlaps) {
         return inheritedAfter != null
                 && isOwner(message, source, overlaps)
-                && inheritedAfter.mayEndBehind(message.commitLogOffset(), source.broker());
+                && inheritedAfter.mayEndBehind(source.place(), source.broker());
     }
 
     /**
      * A message is about to be sent with QoS 2. Returns whether it gets the reserved id. A new reservation serves one
      * subscription only, so that no other has to be read before it can end.
      */
-    boolean isFor(StoredMessage message, QueueDelivery source, List<QueueSubscription> overlaps) {
+    boolean isFor(Message message, Delivery.Queued source, List<QueueName> overlaps) {
         boolean isOwner = isOwner(message, source, overlaps)
                 && (inheritedAfter != null || (isWritten && overlaps.isEmpty() && isAllowed.getAsBoolean()));
-        Serial serial = overlaps.isEmpty() ? message.message().serial() : null;
+        Serial serial = overlaps.isEmpty() ? message.serial() : null;
         isSteady = isOwner || (next != null && next.serial.equals(serial));
         next = serial == null ? null : new Expected(serial.next(), source.broker(), source.queue());
         if (isOwner) {
@@ -139,27 +140,27 @@ final class ReservedId {
         return isOwner;
     }
 
-    private boolean isOwner(StoredMessage message, QueueDelivery source, List<QueueSubscription> overlaps) {
+    private boolean isOwner(Message message, Delivery.Queued source, List<QueueName> overlaps) {
         Expected expected = owner;
         return expected != null
-                && expected.serial.equals(message.message().serial())
+                && expected.serial.equals(message.serial())
                 && expected.broker.equals(source.broker())
-                && (expected.queue.equals(source.queue())
-                        || overlaps.stream().anyMatch(other -> expected.queue.equals(other.queue)));
+                && (expected.queue.equals(source.queue()) || overlaps.contains(expected.queue));
     }
 
     /** The queue has passed a message without sending it, and the writer knows that. */
-    void omitted(StoredMessage message, QueueDelivery source) {
+    void omitted(Message message, Delivery.Queued source) {
         if (isOwner(message, source, List.of())) {
-            endInherited(message.commitLogOffset());
+            endInherited(source.place());
         }
     }
 
     /** Earlier connections were sent no message behind the absence. The first one there shows that all before are read. */
-    void moved(QueueDelivery source) {
+    void moved(SessionWriter.QueueProgress source) {
         if (inheritedAfter != null
                 && owner != null
-                && owner.isIn(source)
+                && owner.queue.equals(source.queue())
+                && owner.broker.equals(source.broker())
                 && !inheritedAfter.mayEndBehind(source.sentUpTo() - 1, source.broker())) {
             endInherited(source.sentUpTo() - 1);
         }

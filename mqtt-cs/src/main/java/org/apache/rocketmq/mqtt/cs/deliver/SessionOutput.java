@@ -69,9 +69,9 @@ final class SessionOutput {
     }
 
     /**
-     * Writes a message that the store is moving to this session, when that is recorded.
+     * Writes a message when all is recorded, such as one that the store is moving to this session.
      *
-     * @param isOfSession asked then; false if the message turns out to belong to another session
+     * @param isOfSession asked then; false if the message turns out to belong to another session, or the client has it
      */
     void writeWhenMoved(OutgoingMessage message, BooleanSupplier isOfSession) {
         count(message);
@@ -91,19 +91,6 @@ final class SessionOutput {
     void writeRecorded(OutgoingMessage message) {
         count(message);
         send(message);
-    }
-
-    /**
-     * Writes a message whose {@link ReservedId} is recorded.
-     *
-     * @param isUnanswered asked if it has waited for earlier ones: the client may have it from its last connection
-     */
-    void writeReserved(OutgoingMessage message, BooleanSupplier isUnanswered) {
-        if (isWaiting()) {
-            writeWhenMoved(message, isUnanswered);
-        } else {
-            writeRecorded(message);
-        }
     }
 
     /** Writes a message in flight again, which is recorded already. */
