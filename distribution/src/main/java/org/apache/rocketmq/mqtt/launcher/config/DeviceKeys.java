@@ -11,8 +11,8 @@ import java.util.Optional;
 final class DeviceKeys {
     private DeviceKeys() {}
 
-    static final KeyGroup DEVICES =
-            new KeyGroup(SERVICE, "Subscriptions by the server, replays, delayed messages and receipts");
+    static final KeySection DEVICES =
+            new KeySection(SERVICE, "Subscriptions by the server, replays, delayed messages and receipts");
 
     static final Key<List<String>> AUTO_SUBSCRIBE = DEVICES.key(
                     "autoSubscribe",
@@ -21,8 +21,7 @@ final class DeviceKeys {
                             "topic filters with commas between them, or empty",
                             text -> Optional.of(Syntax.split(text, ","))))
             .describe(
-                    "Filters to which each client is subscribed when it connects, such as `cmd/%c:2, all/#`; `%c` is its "
-                            + "client id, `%u` its user, `:2` the QoS (default 1).");
+                    "Filters to which each client is subscribed when it connects, such as `cmd/%c:2, all/#`; see docs/guides/server-subscriptions.md.");
 
     static final Key<Integer> MAX_REPLAYS = DEVICES.key("maxReplays", "1000", Syntax.number(0, 1_000_000))
             .describe("Replays on this gateway at a time, also those that have reached the present.");
@@ -50,7 +49,8 @@ final class DeviceKeys {
                     "receiptTimeoutSeconds", "3600", Syntax.seconds(3, 31_622_400))
             .describe("When a message without an expiry gets the receipt `undelivered` if no client has answered.");
 
-    static final KeyGroup BACKLOGS = new KeyGroup(SERVICE, "Limits for waiting and retained messages, by topic filter");
+    static final KeySection BACKLOGS =
+            new KeySection(SERVICE, "Limits for waiting and retained messages, by topic filter");
 
     static final Key<List<String>> BACKLOG_MAX_AGE = BACKLOGS.key("backlogMaxAge", "", rules("filter:time"))
             .describe(

@@ -11,7 +11,7 @@ final class LimitKeys {
 
     private static final int MANY = 100_000_000;
 
-    static final KeyGroup CLIENT = new KeyGroup(CONNECT, "Limits for each client");
+    static final KeySection CLIENT = new KeySection(CONNECT, "Limits for each client");
     static final Key<Integer> MAX_PACKET_SIZE = CLIENT.key(
                     "maxPacketSizeInByte", "4194304", Syntax.number(128, 268_435_460, "bytes"))
             .describe(
@@ -40,8 +40,7 @@ final class LimitKeys {
                     "maxUnansweredBytes", "4194304", Syntax.number(1, Integer.MAX_VALUE, "bytes"))
             .describe("The same limit in bytes of messages.");
     static final Key<Integer> RECEIVE_MAXIMUM = CLIENT.key("receiveMaximum", "16384", Syntax.number(1, 16_384))
-            .describe(
-                    "Receive Maximum in the CONNACK of MQTT 5.0. A client with more unreleased messages of QoS 2 is disconnected.");
+            .describe("Receive Maximum in the CONNACK of MQTT 5.0.");
     static final Key<Integer> MAX_TOPIC_LENGTH = CLIENT.key("maxTopicLength", "4096", Syntax.number(1, 65_535, "bytes"))
             .describe("Longest topic or topic filter, in UTF-8.");
     static final Key<Integer> MAX_TOPIC_LEVELS = CLIENT.key("maxTopicLevels", "256", Syntax.number(1, 65_536))
@@ -50,7 +49,7 @@ final class LimitKeys {
                     "maxClientIdLength", "256", Syntax.number(23, 65_535, "bytes"))
             .describe("Longest client id, in UTF-8.");
 
-    static final KeyGroup DELIVERY = new KeyGroup(CONNECT, "Delivery to clients");
+    static final KeySection DELIVERY = new KeySection(CONNECT, "Delivery to clients");
     static final Key<Integer> MAX_INFLIGHT = DELIVERY.key("maxInflight", "32", Syntax.number(1, 65_535))
             .describe("Messages of QoS 1 and 2 that a client may receive before it acknowledges the first of them.");
     static final Key<Duration> RETRY_INTERVAL = DELIVERY.key("retryIntervalSeconds", "30", Syntax.seconds(1, 86_400))
@@ -84,7 +83,7 @@ final class LimitKeys {
                     Syntax.oneOf("free_window", "round_robin", "random", "sticky", "hash_client", "hash_topic"))
             .describe("Which client gets the next message of a shared subscription.");
 
-    static final KeyGroup CONNECTIONS = new KeyGroup(CONNECT, "Limits for connections");
+    static final KeySection CONNECTIONS = new KeySection(CONNECT, "Limits for connections");
     static final Key<Integer> MAX_CONNECTIONS =
             CONNECTIONS.key("maxConn", "100000", Syntax.number(1, MANY)).describe("Most connections at the same time.");
     static final Key<Integer> ADDRESS_CONNECTIONS = CONNECTIONS
@@ -108,7 +107,7 @@ final class LimitKeys {
     static final Key<Integer> FLAPS = CONNECTIONS
             .key("flapConnects", "600", Syntax.number(0, 1_000_000))
             .describe(
-                    "How often a client id may connect within `flapSeconds`, not counting connections that end with DISCONNECT, or that the client closes after it has published; 0: no limit.");
+                    "How often a client id may connect within `flapSeconds`; 0: no limit; see docs/reference/limits.md.");
     static final Key<Duration> FLAP_WINDOW =
             CONNECTIONS.key("flapSeconds", "60", Syntax.seconds(1, 86_400)).describe("Period for `flapConnects`.");
     static final Key<Duration> FLAP_BAN = CONNECTIONS
@@ -131,7 +130,7 @@ final class LimitKeys {
             .describe(
                     "Clients that a stopping gateway disconnects per second, so that they reach other gateways gradually.");
 
-    static final KeyGroup OVERLOAD = new KeyGroup(CONNECT, "Overload");
+    static final KeySection OVERLOAD = new KeySection(CONNECT, "Overload");
     static final Key<Integer> DIRECT_MEMORY = OVERLOAD.key(
                     "overloadDirectMemoryPercent", "80", Syntax.number(0, 99, "%"))
             .describe(

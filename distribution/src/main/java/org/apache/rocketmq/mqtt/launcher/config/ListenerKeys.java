@@ -14,7 +14,7 @@ import org.apache.rocketmq.mqtt.cs.TlsSettings;
 final class ListenerKeys {
     private ListenerKeys() {}
 
-    static final KeyGroup PORTS = new KeyGroup(CONNECT, "Ports for clients");
+    static final KeySection PORTS = new KeySection(CONNECT, "Ports for clients");
     static final Key<OptionalInt> MQTT_PORT =
             PORTS.key("mqttPort", "1883", Syntax.portOrOff()).describe("Port for MQTT over TCP; 0: any free port.");
     static final Key<OptionalInt> MQTT_TLS_PORT =
@@ -34,7 +34,7 @@ final class ListenerKeys {
                     "Load balancers; connections from them must begin with a PROXY protocol header, all others must not.");
     static final Key<Duration> DRAIN_WILL_DELAY = PORTS.key("drainWillDelaySeconds", "0", Syntax.seconds(0, 86_400))
             .describe(
-                    "How long the will of a client waits when a stopping gateway or front disconnects it. A client that returns in time cancels it; the shipped `conf/` has 60.");
+                    "How long the will of a client waits when a stopping gateway or front disconnects it. The shipped `conf/` has 60.");
     static final Key<Duration> MOVE_TIMEOUT = PORTS.key("moveTimeoutSeconds", "180", Syntax.seconds(1, 86_400))
             .describe(
                     "How long a connection at a front waits for its next gateway. Then it is closed, and its will is published.");
@@ -44,12 +44,10 @@ final class ListenerKeys {
             .describe(
                     "Other gateways, `host:port` separated by spaces; when this gateway stops, it refers MQTT 5.0 clients to them.");
     static final Key<String> LISTENERS = PORTS.key("listeners", "", Syntax.listeners())
-            .describe(
-                    "More listeners, for example `plant=tls://10.0.0.1:8884?client=required`. The options `client`, `cert`, `key`, "
-                            + "`ca`, `crl` and `proxy` (networks separated by `;`, or `none`) replace the keys for all listeners; "
-                            + "`tenant` reserves it for a tenant; `&` separates them.");
+            .describe("More listeners, for example `plant=tls://10.0.0.1:8884?client=required`. `&` separates options, "
+                    + "which are in docs/guides/tls.md.");
 
-    static final KeyGroup TLS = new KeyGroup(CONNECT, "TLS for clients");
+    static final KeySection TLS = new KeySection(CONNECT, "TLS for clients");
     static final Key<String> TLS_CERTIFICATE = TLS.key("tlsCertificate", "", Syntax.pathOrNone())
             .describe("PEM file of the gateway's certificate, with its intermediate certificates.");
     static final Key<String> TLS_KEY = TLS.key("tlsKey", "", Syntax.pathOrNone())
@@ -69,9 +67,7 @@ final class ListenerKeys {
             .describe("Accepted cipher suites, the preferred ones first.");
     static final Key<String> TLS_LIBRARY = TLS.key("tlsLibrary", "auto", Syntax.oneOf("auto", "boringssl", "jdk"))
             .describe(
-                    "What encrypts connections. `boringssl` needs far less processor time for handshakes, but refuses client "
-                            + "certificates with an Ed25519, P-521 or RSA-PSS key; `auto`: BoringSSL, unless clients can have "
-                            + "certificates.");
+                    "What encrypts connections; `auto`: BoringSSL, unless clients can have certificates; see docs/guides/tls.md.");
     static final Key<Duration> TLS_RELOAD = TLS.key(
                     "tlsReloadSeconds",
                     Long.toString(TlsSettings.DEFAULT_RELOAD.toSeconds()),

@@ -86,8 +86,7 @@ final class GeneratedConfigurationTest {
 
     @Test
     void pageDescribesEachKey() throws IOException {
-        GeneratedFile.checkPage(
-                "docs/reference/configuration.md", commonTables() + contents() + tables() + predecessorTable());
+        GeneratedFile.checkPage("docs/reference/configuration.md", commonTables() + tables() + predecessorKeys());
     }
 
     @ParameterizedTest
@@ -97,7 +96,7 @@ final class GeneratedConfigurationTest {
         text.append("\n# ======== " + COMMON_TITLE + " ========\n");
         commonIn(file).forEach(key -> text.append('\n').append(sample(key)));
         text.append("\n# ======== All other keys ========\n");
-        for (KeyGroup group : Keys.GROUPS) {
+        for (KeySection group : Keys.SECTIONS) {
             if (group.file() == file) {
                 text.append("\n# ---- ").append(plain(group.title())).append(" ----\n");
                 others(group).forEach(key -> text.append('\n').append(sample(key)));
@@ -138,33 +137,26 @@ final class GeneratedConfigurationTest {
         return COMMON.stream().filter(key -> key.file() == file);
     }
 
-    private static Stream<Key<?>> others(KeyGroup group) {
+    private static Stream<Key<?>> others(KeySection group) {
         return group.keys().stream().filter(key -> !COMMON.contains(key));
     }
 
     private static String commonTables() {
-        StringBuilder text = new StringBuilder("## " + COMMON_TITLE + "\n\n");
+        StringBuilder text = new StringBuilder("## " + COMMON_TITLE + "\n");
         for (ConfigFile file : COMMON.stream().map(Key::file).distinct().toList()) {
-            text.append("In `conf/").append(file.fileName()).append("`:\n\n").append(COLUMNS);
+            text.append("\nIn `conf/").append(file.fileName()).append("`:\n\n").append(COLUMNS);
             commonIn(file).forEach(key -> text.append(row(key)));
-            text.append('\n');
         }
-        return text.append("## All other keys\n\n").toString();
+        return text.toString();
     }
 
     /** Leads from a group to those of its keys that stand apart. */
-    private static String seeAlso(KeyGroup group) {
+    private static String seeAlso(KeySection group) {
         String names = group.keys().stream()
                 .filter(COMMON::contains)
                 .map(key -> "`" + key.name() + "`")
                 .collect(Collectors.joining(", "));
         return names.isEmpty() ? "" : ", beside [" + names + "](#" + anchor(COMMON_TITLE) + ")";
-    }
-
-    private static String contents() {
-        return Keys.GROUPS.stream()
-                .map(group -> "- [" + group.title() + "](#" + anchor(group.title()) + ")\n")
-                .collect(Collectors.joining("", "", "- [Keys without effect](#keys-without-effect)\n"));
     }
 
     private static String anchor(String title) {
@@ -173,7 +165,7 @@ final class GeneratedConfigurationTest {
 
     private static String tables() {
         StringBuilder text = new StringBuilder();
-        for (KeyGroup group : Keys.GROUPS) {
+        for (KeySection group : Keys.SECTIONS) {
             text.append("\n## ").append(group.title()).append("\n\n");
             text.append("In `conf/").append(group.file().fileName()).append('`');
             text.append(seeAlso(group)).append(":\n\n").append(COLUMNS);
@@ -184,8 +176,9 @@ final class GeneratedConfigurationTest {
 
     private static String row(Key<?> key) {
         String fallback = key.fallback().isEmpty() ? "" : "`" + key.fallback() + "`";
-        return "| `" + key.name() + "` | " + fallback + " | " + cell(values(key)) + " | " + cell(key.description())
-                + " |\n";
+        // The head of the page says once that each key may be empty.
+        String values = values(key).replaceFirst("[,;] or empty$", "");
+        return "| `" + key.name() + "` | " + fallback + " | " + cell(values) + " | " + cell(key.description()) + " |\n";
     }
 
     /** Long lists of words are not repeated if they are the default. */
@@ -196,20 +189,26 @@ final class GeneratedConfigurationTest {
                 : expectation;
     }
 
-    private static String predecessorTable() {
+    private static String predecessorKeys() {
+        return """
+
+                ## Keys without effect
+
+                Most of these keys belong to rocketmq-mqtt. If one is set, the gateway prints the reason, or the key to use instead.
+
+                These stop the start:
+                %s
+
+                These are ignored:
+                %s
+                """.formatted(predecessorNames(false), predecessorNames(true));
+    }
+
+    private static String predecessorNames(boolean areIgnored) {
         return PredecessorKeys.ALL.stream()
-                .map(key -> "| `" + key.name() + "` | "
-                        + (key.support() == Key.Support.IGNORED ? "is ignored" : "stops the start") + " | "
-                        + key.description() + " |\n")
-                .collect(Collectors.joining("", """
-
-                        ## Keys without effect
-
-                        Most of these keys belong to rocketmq-mqtt. They are accepted in each of the three files.
-
-                        | Key | If it is set, it | Reason, or key to use instead |
-                        |---|---|---|
-                        """, ""));
+                .filter(key -> (key.support() == Key.Support.IGNORED) == areIgnored)
+                .map(Key::name)
+                .collect(Collectors.joining("`,\n`", "`", "`."));
     }
 
     private static String sample(Key<?> key) {

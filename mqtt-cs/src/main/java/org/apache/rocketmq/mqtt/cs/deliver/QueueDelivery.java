@@ -16,6 +16,8 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Expiry;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.position.PositionHeap;
 import org.apache.rocketmq.mqtt.cs.deliver.position.SentAhead;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
@@ -106,6 +108,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     @Override
     public List<Long> sentAhead() {
         return sentAhead.toList();
+    }
+
+    boolean hasSent(long position) {
+        return position < sentUpTo() || sentAhead.contains(position);
     }
 
     /** The client has got the message at a log position in another way. */

@@ -31,6 +31,9 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.RetainedDeduplicator;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Expiry;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -410,6 +413,12 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     long nextPosition(String broker) {
         QueueDelivery delivery = find(broker);
         return delivery == null ? expectedFrom(broker) : delivery.nextPosition();
+    }
+
+    /** Whether no connection has got the message at a log position, and all earlier ones are announced. */
+    boolean lacks(String broker, long position) {
+        QueueDelivery delivery = find(broker);
+        return !lacksRoute && position >= from.at(broker) && (delivery == null || !delivery.hasSent(position));
     }
 
     /** Whether all known messages before a point were sent or omitted. */

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.Serial;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.jspecify.annotations.Nullable;
 

@@ -127,7 +127,7 @@ final class MergingReader {
 
         this.context = context;
         this.lastEndNanos = broker.host().nanos() - TimeUnit.MILLISECONDS.toNanos(GATHER_MILLIS);
-        this.pauses = new PullPauses(context.scheduler(), broker.host()::nanos);
+        this.pauses = new PullPauses(queues.size(), context.scheduler(), broker.host()::nanos);
     }
 
     /**
@@ -449,8 +449,6 @@ final class MergingReader {
             if (pulled.message().getQueueOffset() >= at.starts[job][pulled.queue()]
                     && handler.needs(pulled.message())) {
                 handlers.add(handler);
-            } else if (!handlers.isEmpty() && EarlierRetained.concerns(jobs.get(job).terms, broker, pulled.message())) {
-                handlers.add(new EarlierRetained(handler));
             }
         }
         return handlers;
@@ -482,12 +480,10 @@ final class MergingReader {
         isFinishing = true;
         lastEndNanos = broker.host().nanos();
         long[] behind = batch.at.taken;
-        CompletionStage<Void> unused = Stages.start(
-                        () -> {
-                            batch.at.handler.endOfBatch();
-                            return Stages.all(batch.handled);
-                        },
-                        Runnable::run)
+        CompletionStage<Void> unused = Stages.invoke(() -> {
+                    batch.at.handler.endOfBatch();
+                    return Stages.all(batch.handled);
+                })
                 .whenComplete((all, fault) -> inTurn(() -> finish(batch, behind, fault)));
     }
 

@@ -12,13 +12,25 @@ final class DueChecks {
     private long subscribedAtNanos;
     private long dueAtNanos;
     private int due;
+    private boolean hasSubscriber;
 
     synchronized void subscribed(long nowNanos) {
         subscribedAtNanos = nowNanos;
+        dueAtNanos = due == 0 ? nowNanos : dueAtNanos;
+        hasSubscriber = true;
     }
 
     synchronized boolean hasSubscriberSince(long nanos) {
         return subscribedAtNanos - nanos >= 0;
+    }
+
+    /** Whether none is due, and neither a check nor a subscriber has come since a time. */
+    synchronized boolean areNoneSince(long nanos) {
+        return hasSubscriber && due == 0 && dueAtNanos - nanos < 0 && !hasSubscriberSince(nanos);
+    }
+
+    synchronized boolean areDue() {
+        return due > 0;
     }
 
     /** Asks for a check in each of the next sweeps. */
@@ -31,7 +43,10 @@ final class DueChecks {
 
     synchronized boolean take(long nowNanos) {
         boolean isDue = due > 0 && nowNanos - dueAtNanos >= 0;
-        due -= isDue ? 1 : 0;
+        if (isDue) {
+            due--;
+            dueAtNanos = nowNanos;
+        }
         return isDue;
     }
 }

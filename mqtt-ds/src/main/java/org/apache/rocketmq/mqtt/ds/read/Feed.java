@@ -62,8 +62,8 @@ final class Feed {
     private long waits;
 
     private boolean isClosed;
-    /** All entries up to this log position were handed over. */
-    private long readTo = -1;
+    /** All entries up to this log position were handed over. Any thread reads it. */
+    private volatile long readTo = -1;
     /** The broker has shown the message at this log position in another queue, so it has indexed all before. */
     private long indexedTo = -1;
     /** Subscribers wait for the entry at this log position. */
@@ -153,6 +153,10 @@ final class Feed {
         return reached;
     }
 
+    boolean hasPassed(long position) {
+        return position <= readTo;
+    }
+
     /** Subscribers wait for the entry at a log position. */
     void hurry(long position) {
         owner.execute(() -> {
@@ -204,7 +208,7 @@ final class Feed {
         ahead.clear();
         generation = broker.logGeneration();
         long from = Math.max(start.getAsLong(), lastEntry + 1);
-        CompletionStage<Long> end = Stages.start(() -> calls.readableEnd(queue), Runnable::run);
+        CompletionStage<Long> end = Stages.invoke(() -> calls.readableEnd(queue));
         handle(end.thenCompose(new QueueOffsetSearch(calls, queue, from)::runBefore), found -> {
             offset = found.offset();
             pass(from - 1);
@@ -230,11 +234,9 @@ final class Feed {
     /** A held pull joins the one that was given up at its offset, so that these do not pile up at the broker. */
     private CompletionStage<PullResponse> request(long from, int most, boolean isHeld) {
         context.meters().feedPulls.increment();
-        CompletionStage<PullResponse> pull = Stages.start(
-                () -> isHeld
-                        ? calls.pullTogether(queue, PullFilter.ALL, from, most, context.holdMillis())
-                        : calls.pullLatest(queue, from, most, 0),
-                Runnable::run);
+        CompletionStage<PullResponse> pull = Stages.invoke(() -> isHeld
+                ? calls.pullTogether(queue, PullFilter.ALL, from, most, context.holdMillis())
+                : calls.pullLatest(queue, from, most, 0));
         return calls.messagesWithKnownBoundary(broker, pull);
     }
 

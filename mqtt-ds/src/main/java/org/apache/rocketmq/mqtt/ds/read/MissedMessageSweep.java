@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
@@ -46,6 +47,12 @@ public final class MissedMessageSweep implements AutoCloseable {
     private final Meters.Counter found;
     private final SweepPlan plan;
     private volatile List<RepeatingTask> tasks = List.of();
+    /** When there was last a reason to check all queues. */
+    private volatile long suspectedAtNanos;
+
+    /** Each reason from before this time has had its checks. */
+    private volatile long settledBeforeNanos;
+
     private boolean running;
     private int requestsPerStep;
     private boolean isUrgentDue; // after the running round
@@ -60,6 +67,8 @@ public final class MissedMessageSweep implements AutoCloseable {
         this.cluster = cluster;
         this.scheduler = scheduler;
         this.plan = new SweepPlan(queues.all());
+        this.suspectedAtNanos = cluster.host().nanos();
+        this.settledBeforeNanos = suspectedAtNanos;
         this.checks = meters.counter("mqtt_sweep_looks");
         this.found = meters.counter("mqtt_sweep_found");
     }
@@ -77,6 +86,7 @@ public final class MissedMessageSweep implements AutoCloseable {
 
     /** Notices of any queue may be lost. Any thread. */
     public void checkAll() {
+        suspectedAtNanos = cluster.host().nanos();
         scheduler.after(0, () -> {
             plan.checkAllAt(cluster.brokers());
             startUrgentRound();
@@ -89,6 +99,12 @@ public final class MissedMessageSweep implements AutoCloseable {
         scheduler.after(0, () -> plan.checkSince(now));
     }
 
+    /** Whether each message of a queue is announced or in a feed. Any thread. */
+    public boolean isSettled(QueueName name) {
+        long before = settledBeforeNanos;
+        return suspectedAtNanos - before < 0 && queues.hasNoCheckSince(name, before);
+    }
+
     /** A message for an old subscription may now depend on its sender's notice. Any thread. */
     public void onFeedLeftOut() {
         plan.onFeedLeftOut(cluster.host().nanos());
@@ -99,6 +115,7 @@ public final class MissedMessageSweep implements AutoCloseable {
         boolean hasEnded = !living.containsAll(knownNodes);
         knownNodes = List.copyOf(living);
         if (hasEnded) {
+            suspectedAtNanos = cluster.host().nanos();
             plan.onGatewayEnd(allLinkedAtNanos, cluster.brokers());
             startUrgentRound();
         }
@@ -120,29 +137,33 @@ public final class MissedMessageSweep implements AutoCloseable {
         isUrgentDue = running;
         requestsPerStep = MAX_REQUESTS;
         if (!running) {
-            run(plan.takeUrgent(cluster.brokers()).iterator());
+            run(plan.takeUrgent(cluster.brokers()).iterator(), settledBeforeNanos);
         }
     }
 
     private void startRegularRound() {
         queues.closeIdleReaders();
         if (!running) {
-            List<Check> round =
-                    plan.takeRegular(cluster.brokers(), cluster.host().nanos());
+            long now = cluster.host().nanos();
+            List<Check> round = plan.takeRegular(cluster.brokers(), now);
             requestsPerStep = Math.max(MIN_REQUESTS, Math.min(MAX_REQUESTS, round.size() / REGULAR_STEPS));
-            run(round.iterator());
+            run(round.iterator(), now - RecentArrivals.AGE_NANOS); // notices can follow a subscription so late
         }
     }
 
-    private void run(Iterator<Check> round) {
+    private void run(Iterator<Check> round, long settlesBeforeNanos) {
         running = round.hasNext();
         if (running) {
             List<CompletionStage<Void>> requests = new ArrayList<>();
             while (requests.size() < requestsPerStep && round.hasNext()) {
                 requests.add(check(round.next()));
             }
-            Stages.all(requests).whenComplete((done, fault) -> scheduler.after(PAUSE_MILLIS, () -> run(round)));
-        } else if (isUrgentDue) {
+            Stages.all(requests)
+                    .whenComplete((done, fault) -> scheduler.after(PAUSE_MILLIS, () -> run(round, settlesBeforeNanos)));
+            return;
+        }
+        settledBeforeNanos = settlesBeforeNanos;
+        if (isUrgentDue) {
             startUrgentRound();
         }
     }

@@ -442,6 +442,30 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
         return awaited;
     }
 
+    /** Whether a queue has subscribers, and no reader at a broker. */
+    public boolean lacksReader(QueueName name, Broker broker) {
+        SubscribedQueue queue = queues.get(name);
+        return queue != null && !queue.readers().containsKey(broker);
+    }
+
+    boolean hasNoCheckSince(QueueName name, long nanos) {
+        SubscribedQueue queue = queues.get(name);
+        return queue != null && queue.checks.areNoneSince(nanos);
+    }
+
+    /** Whether the queues know of their entries in the feed, up to a log position. */
+    public boolean hasFeedPassed(Broker broker, long position) {
+        return feeds.at(broker).hasPassed(position);
+    }
+
+    /** Offers a stored message, if the queue is known to have no earlier one for its subscriber. */
+    public void offerFirst(QueueName name, Broker broker, Offer offer) {
+        SubscribedQueue queue = queues.get(name);
+        if (queue != null) {
+            queue.offerFirst(broker, offer);
+        }
+    }
+
     /** See {@link ArrivalListener#onSend}. */
     public void onSend(Collection<QueueName> names, CompletionStage<?> done) {
         for (QueueName name : names) {
