@@ -5,9 +5,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.state.RetainedReference;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -46,6 +48,13 @@ final class InflightWindow {
     private @Nullable AckTimeouts timeouts;
     private @Nullable RetryQueue retries;
     private @Nullable RecordedAhead ahead;
+
+    @Nullable
+    ReservedId reserved;
+
+    /** Null unless the session may have a {@link ReservedId}. */
+    @Nullable
+    BooleanSupplier mayReserve;
 
     /** False while the connection is about to move. */
     boolean recordsAhead = true;
@@ -140,6 +149,30 @@ final class InflightWindow {
             context.writer.add(new SessionChange.Sent(delivery));
         }
         return delivery.packetId();
+    }
+
+    /** Like {@link #add} for a message of QoS 2 of a queue. Returns null, and adds nothing, unless its id is reserved. */
+    @Nullable
+    Delivery addIfReserved(Message message, Delivery.Queued source, List<QueueName> overlaps) {
+        ReservedId id = message.serial() == null ? reserved : reserved();
+        if (id == null || !id.isFor(message, source, overlaps)) {
+            return null;
+        }
+        Delivery delivery = inflight().addReserved(source, context.loop.scheduler.nowMillis());
+        startTimeouts();
+        context.writer.add(new SessionChange.Sent(delivery));
+        return delivery;
+    }
+
+    @Nullable
+    ReservedId reserved() {
+        if (reserved == null && mayReserve != null) {
+            reserved = new ReservedId(context, inflight(), mayReserve, unused -> {
+                context.writer.add(new SessionChange.Sent(unused));
+                releaseUnsent(unused.packetId());
+            });
+        }
+        return reserved;
     }
 
     /** Adds a message of QoS 1 or 2 that a shared group keeps. */
@@ -242,6 +275,9 @@ final class InflightWindow {
 
     /** @param sendPubRel called when the PUBREC is stored, so that the message will not be sent again */
     void pubRec(int packetId, Runnable sendPubRel) {
+        if (inflight != null && inflight.isInherited(packetId)) {
+            return; // after a PUBREL, the client would take the repeat of its message for a new one
+        }
         if (inflight == null || !inflight.release(packetId)) {
             context.meters.unexpectedAcks.increment();
             sendPubRel.run();
@@ -251,6 +287,9 @@ final class InflightWindow {
             releasing = releasing instanceof HashSet ? releasing : new HashSet<>();
             releasing.add(packetId);
             onRoom.run(); // first, so that the next message shares the write
+            if (reserved != null) {
+                reserved.reserve();
+            }
             context.writer.add(new SessionChange.Released(packetId));
             context.writer.flush(() -> {
                 releasing.remove(packetId);
@@ -285,15 +324,19 @@ final class InflightWindow {
                 && (why == Omission.DENIED
                         || why == Omission.TOO_OLD
                         || (delivery.source() instanceof Delivery.Held held && RetainedReference.is(held)))) {
-            // The client may have the message, and would ignore the next one with this packet id [MQTT-4.3.3-2].
-            pubRec(delivery.packetId(), () -> {
-                context.output.repeatRelease(delivery.packetId());
-                context.output.flush();
-            });
+            releaseUnsent(delivery.packetId());
         } else {
             inflight().remove(delivery.packetId());
             completed(delivery.packetId());
         }
+    }
+
+    /** The client may have the message, and would ignore the next one with this packet id [MQTT-4.3.3-2]. */
+    private void releaseUnsent(int packetId) {
+        pubRec(packetId, () -> {
+            context.output.repeatRelease(packetId);
+            context.output.flush();
+        });
     }
 
     void writabilityChanged() {

@@ -12,7 +12,6 @@ import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
-import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
@@ -188,6 +187,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (!subscription.isEnding) {
             context.writer.progressed(this);
             storeKnownEntryIfDue();
+            if (window.reserved != null) {
+                window.reserved.moved(this);
+            }
         }
     }
 
@@ -320,11 +322,26 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (context.receiver.acknowledgesAll()) {
             return Qos.AT_LEAST_ONCE;
         }
+        if (mayHaveSent(stored, others)) {
+            return Qos.EXACTLY_ONCE;
+        }
         Qos granted = subscription.granted;
         for (QueueSubscription other : others) {
             granted = other.granted.level() > granted.level() ? other.granted : granted; // [MQTT-3.3.5-1]
         }
         return stored.message().qos().min(granted);
+    }
+
+    private boolean mayHaveSent(StoredMessage stored, List<QueueSubscription> others) {
+        return window.reserved != null
+                && window.reserved.isInherited()
+                && window.reserved.mayHaveSent(stored.message(), sourceOf(stored), queuesOf(others));
+    }
+
+    private static List<QueueName> queuesOf(List<QueueSubscription> others) {
+        return others.isEmpty()
+                ? List.of()
+                : others.stream().map(other -> other.queue).toList();
     }
 
     /** @param next the result of the last {@link #peek} */
@@ -391,7 +408,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                 StoredMessage unused = overlap.peek(); // moves its position behind the message
             }
         }
-        send(next, qos, subscription.optionsWith(others), mustWait);
+        send(next, qos, others, mustWait);
         return Result.SENT;
     }
 
@@ -463,24 +480,31 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         onMoved();
     }
 
-    private void send(StoredMessage stored, Qos qos, List<SubscriptionOptions> options, boolean mustWait) {
+    private void send(StoredMessage stored, Qos qos, List<QueueSubscription> others, boolean mustWait) {
         Delivery.Queued source = sourceOf(stored);
-        int packetId = window.add(qos, source);
+        boolean isRepeated = mayHaveSent(stored, others);
+        Delivery reserved =
+                qos == Qos.EXACTLY_ONCE ? window.addIfReserved(stored.message(), source, queuesOf(others)) : null;
+        int packetId = reserved == null ? window.add(qos, source) : reserved.packetId();
         onMoved();
         OutgoingMessage message = new OutgoingMessage(
                 stored.message(),
                 qos,
                 packetId,
                 source,
-                options,
+                subscription.optionsWith(others),
                 stored.storedAtMillis(),
                 Expiry.whileConnected(stored),
-                false,
+                isRepeated,
                 subscription.hasOtherReaders());
         if (mustWait) {
             window.ahead().add(message);
-        } else {
+        } else if (reserved == null) {
             context.output.write(message);
+        } else if (context.output.isWaiting()) { // meanwhile the client may answer the copy of its last connection
+            context.output.writeWhenMoved(message, () -> window.inflight().isUnchanged(reserved));
+        } else {
+            context.output.writeRecorded(message);
         }
     }
 
@@ -533,6 +557,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
         if (why != Omission.STORED_WHILE_AWAY && why != Omission.AWAY_AT_QOS_0) {
             onMoved();
+            if (window.reserved != null && !subscription.isEnding) {
+                window.reserved.omitted(message.message(), sourceOf(message));
+            }
         }
     }
 

@@ -72,9 +72,9 @@ final class SessionOutput {
     }
 
     /**
-     * Writes a message that the store is moving to this session, when that is recorded.
+     * Writes a message when all is recorded, such as one that the store is moving to this session.
      *
-     * @param isOfSession asked then; false if the message turns out to belong to another session
+     * @param isOfSession asked then; false if the message turns out to belong to another session, or the client has it
      */
     void writeWhenMoved(OutgoingMessage message, BooleanSupplier isOfSession) {
         count(message);

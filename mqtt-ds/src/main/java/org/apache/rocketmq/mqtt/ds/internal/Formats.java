@@ -21,6 +21,9 @@ public interface Formats {
     /** Those of its queues that the key of a copy names, if the copy replaces a reference. */
     List<QueueName> queuesInKeyOfCopy(List<QueueName> queues);
 
+    /** Whether a message of QoS 2 gets a serial. */
+    boolean hasSerials();
+
     boolean hasBuckets();
 
     /** Whether each gateway enters the lists in the metadata by which gateways agree on buckets and on the layout. */

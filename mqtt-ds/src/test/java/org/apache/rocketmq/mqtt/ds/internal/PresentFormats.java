@@ -32,6 +32,11 @@ public class PresentFormats implements Formats {
     }
 
     @Override
+    public boolean hasSerials() {
+        return true;
+    }
+
+    @Override
     public boolean hasBuckets() {
         return true;
     }
