@@ -80,6 +80,10 @@ final class Backup {
         }
         addFolder(NODE, named.nodeDirectory(), 1);
         addMetadata(named.metaDirectory());
+        if (named.isOfNodes() && !sources.contains(named.metaDirectory())) {
+            throw new IOException(
+                    named.metaDirectory() + ": has no metadata (expected: the folder of a node that has run)");
+        }
         zip.setComment(COMMENT);
         zip.finish();
         zip.flush();

@@ -152,6 +152,16 @@ final class BackupTest {
     }
 
     @Test
+    void backupOfANodeFailsIfItsMetadataIsElsewhere() throws IOException {
+        write(home, "conf/service.conf", "clusterNodes=127.0.0.1:1,127.0.0.1:2,127.0.0.1:3");
+        assertThat(run(new BackupMain(), home)).isEqualTo(1);
+        assertThat(backup).doesNotExist();
+
+        write(home, "data/meta/raft/log", "log");
+        assertThat(run(new BackupMain(), home)).isZero();
+    }
+
+    @Test
     void damagedBackupChangesNothing() throws IOException {
         write(home, "conf/connect.conf", "maxConn=1");
         assertThat(run(new BackupMain(), home)).isZero();
