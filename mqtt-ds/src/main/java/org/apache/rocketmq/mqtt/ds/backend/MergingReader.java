@@ -127,7 +127,7 @@ final class MergingReader {
 
         this.context = context;
         this.lastEndNanos = broker.host().nanos() - TimeUnit.MILLISECONDS.toNanos(GATHER_MILLIS);
-        this.pauses = new PullPauses(queues.size(), context.scheduler(), broker.host()::nanos);
+        this.pauses = new PullPauses(context.scheduler(), broker.host()::nanos);
     }
 
     /**

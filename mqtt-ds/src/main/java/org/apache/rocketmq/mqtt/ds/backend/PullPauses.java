@@ -8,8 +8,7 @@ import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 
 /**
- * Lets messages gather between the pulls of a reader, because a pull for each costs as much as storing it. That happens
- * if the reader needs none of them, or if so many come that all queues can be pulled in <i>rounds</i>.
+ * Lets messages gather between the pulls of a reader that needs none of them: a pull for each costs as much as storing it.
  * Owned by a {@link MergingReader}.
  */
 final class PullPauses {
@@ -20,33 +19,12 @@ final class PullPauses {
     /** The longest pause while they do not. It delays only their first message. */
     private static final long LONG_MILLIS = 250;
 
-    private static final long LONGEST_ROUND_MILLIS = 10;
-
-    /** Rounds begin when the longest would bring so many messages for each queue. */
-    private static final int FEWEST_PER_PULL = 2;
-
-    /** Rounds get shorter when they bring so many. */
-    private static final int ENOUGH_PER_PULL = 4;
-
-    /** Long enough that the messages behind a pause of the process do not look like a high rate. */
-    private static final long INTERVAL_MILLIS = 200;
-
     private final Scheduler scheduler;
     private final LongSupplier nanos;
     private long neededNanos;
     private CompletableFuture<Void> longPause = CompletableFuture.completedFuture(null);
 
-    private CompletableFuture<Void> round = CompletableFuture.completedFuture(null);
-    private final int queues;
-    private long intervalBeganNanos;
-    private int neededInInterval;
-
-    /** 0 while there are no rounds. */
-    private long roundMillis;
-
-    PullPauses(int queues, Scheduler scheduler, LongSupplier nanos) {
-        this.queues = queues;
-        this.intervalBeganNanos = nanos.getAsLong();
+    PullPauses(Scheduler scheduler, LongSupplier nanos) {
         this.scheduler = scheduler;
         this.nanos = nanos;
         this.neededNanos = nanos.getAsLong() - REGULAR_NANOS;
@@ -56,25 +34,6 @@ final class PullPauses {
     void onNeeded() {
         neededNanos = nanos.getAsLong();
         longPause.complete(null);
-        long millis = TimeUnit.NANOSECONDS.toMillis(neededNanos - intervalBeganNanos);
-        if (millis >= INTERVAL_MILLIS) {
-            roundMillis = neededInInterval * LONGEST_ROUND_MILLIS < FEWEST_PER_PULL * queues * millis
-                    ? 0
-                    : Math.min(LONGEST_ROUND_MILLIS, ENOUGH_PER_PULL * queues * millis / neededInInterval);
-            intervalBeganNanos = neededNanos;
-            neededInInterval = 0;
-        }
-        neededInInterval++;
-    }
-
-    boolean hasRounds() {
-        return roundMillis > 0;
-    }
-
-    /** Completes for all queues at once, so that their answers prove the order of each other's messages. */
-    CompletionStage<Void> nextRound() {
-        round = round.isDone() ? after(roundMillis) : round;
-        return round;
     }
 
     /** Completes when a queue that has had nothing for the reader may be pulled again. */

@@ -58,8 +58,6 @@ final class PulledQueue implements LogMerge.Queue {
     private long ownMessagesInARow;
     private long skippedInARow;
     private boolean letsGather;
-    private boolean joinsRound;
-    private boolean isRoundDue;
 
     PulledQueue(
             QueueAddress address,
@@ -141,22 +139,10 @@ final class PulledQueue implements LogMerge.Queue {
         if (isFetching) {
             return null;
         }
-        if (isRoundDue || (holdsBack(earliest) ? !seemsAtEnd() : next < end && runsOut())) {
+        if (holdsBack(earliest) ? !seemsAtEnd() : next < end && runsOut()) {
             return fetch(seen);
         }
-        if (!waiting.isEmpty() || isHolding) {
-            return null;
-        }
-        return joinsRound && next >= end ? awaitRound() : hold();
-    }
-
-    /** Takes the place of a held pull. */
-    private CompletionStage<Runnable> awaitRound() {
-        isHolding = true;
-        return pauses.nextRound().thenApply(begun -> () -> {
-            isHolding = false;
-            isRoundDue = true;
-        });
+        return waiting.isEmpty() && !isHolding ? hold() : null;
     }
 
     private boolean runsOut() {
@@ -189,7 +175,6 @@ final class PulledQueue implements LogMerge.Queue {
     private CompletionStage<Runnable> fetch(long seen) {
         long from = next;
         isFetching = true;
-        isRoundDue = false;
         isEndUnknown = false;
         context.pullTerms().pulls().increment();
         return source.pullNow(handler.filter(), from, nextSize(), end)
@@ -211,7 +196,6 @@ final class PulledQueue implements LogMerge.Queue {
     }
 
     private void add(long from, PullResponse response) {
-        joinsRound = false;
         if (response.outcome() == PullResponse.Outcome.NOTHING_NEW) {
             return;
         }
@@ -257,7 +241,6 @@ final class PulledQueue implements LogMerge.Queue {
         skippedInARow = isNeeded ? 0 : skippedInARow + 1;
         if (isNeeded) {
             pauses.onNeeded();
-            joinsRound = pauses.hasRounds();
             waiting.add(message);
         }
     }

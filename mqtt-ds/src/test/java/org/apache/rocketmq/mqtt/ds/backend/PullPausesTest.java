@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class PullPausesTest {
     @Test
     void aMessageInOneQueueEndsThePauseOfTheOthers() {
-        PullPauses pauses = new PullPauses(4, new DelayedTasks(), () -> 0);
+        PullPauses pauses = new PullPauses(new DelayedTasks(), () -> 0);
         CompletionStage<Void> pause = pauses.pause();
         assertThat(pause).isNotDone();
 

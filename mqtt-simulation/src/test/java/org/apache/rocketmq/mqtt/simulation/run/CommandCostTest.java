@@ -40,8 +40,8 @@ final class CommandCostTest {
     private final Map<String, String> keys = new HashMap<>();
 
     @ParameterizedTest
-    @CsvSource({READER + ", 0.4", OTHER + ", 0.5"})
-    void aThousandCommandsASecondShareRequests(int gateway, double most) {
+    @CsvSource({READER + ", 1.2", OTHER + ", 2.6"})
+    void aThousandCommandsASecondCostFewRequests(int gateway, double most) {
         subscribe(gateway);
         send(8_000, 1, 1_000);
         long before = requests(run());
