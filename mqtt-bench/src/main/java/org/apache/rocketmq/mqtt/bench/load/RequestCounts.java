@@ -24,6 +24,7 @@ record RequestCounts(MetricsPage before, MetricsPage after) {
             double sessionWrites = growth(COMMANDS, "WriteSession") + growth(COMMANDS, "WriteProgress");
             put.accept("session_writes", sessionWrites);
             put.accept("other_metadata_changes", growth(COMMANDS) - sessionWrites);
+            put.accept("metadata_entries", growth("mqtt_meta_entries_total"));
         }
     }
 

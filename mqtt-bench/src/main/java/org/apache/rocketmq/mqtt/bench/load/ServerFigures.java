@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.load;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Counters, CPU time and memory of a running server. Belongs to the thread of the scenario; lives for one run. */
 public final class ServerFigures {
     private static final double MEGA = 1 << 20;
+    private static final String ALLOCATED = "jvm_gc_memory_allocated_bytes_total";
     private static final Path JCMD = Jvm.program("jcmd");
 
     /** What a gateway uses, in MB. Direct memory is that of buffers outside the heap. */
@@ -41,6 +45,7 @@ public final class ServerFigures {
     private long cpuNanosBefore;
     private long brokerCpuNanosBefore;
     private double residentBefore;
+    private Map<Path, Long> waitsBefore = Map.of();
 
     /**
      * @param metrics Prometheus page of the server, if it has one
@@ -99,6 +104,7 @@ public final class ServerFigures {
         cpuNanosBefore = cpuNanos(pids);
         brokerCpuNanosBefore = cpuNanos(brokerPids);
         residentBefore = residentMb();
+        waitsBefore = waitsOfThreads();
     }
 
     /** @param messages what processor time and the growth of the counters are divided by */
@@ -118,12 +124,52 @@ public final class ServerFigures {
         if (!pids.isEmpty() || !brokerPids.isEmpty()) {
             report.put("server", "total_cpu_per_message_us", (cpuNanos + brokerCpuNanos) / toMicrosEach);
         }
+        long wakeUps = waitsOfThreads().entrySet().stream()
+                .mapToLong(thread -> thread.getValue() - waitsBefore.getOrDefault(thread.getKey(), 0L))
+                .sum();
         MetricsPage page = page();
+        if (page.has(ALLOCATED)) {
+            double each = Math.max(1, messages);
+            report.put("gateway_per_message", "allocated_bytes", (allocated(page) - allocated(pageBefore)) / each);
+            if (!waitsBefore.isEmpty()) {
+                report.put("gateway_per_message", "wake_ups", wakeUps / each);
+            }
+        }
         new RequestCounts(pageBefore, page).describe(report, messages);
         page.grownSince(pageBefore, filter).forEach((name, grown) -> {
             double each = grown / Math.max(1, messages);
             report.row("counters", "counter", name, "grown_by", grown, "per_message", each);
         });
+    }
+
+    /** The counter grows only with a collection. Until then, new objects are in the space that has the name Eden. */
+    private static double allocated(MetricsPage page) {
+        return page.sum(ALLOCATED, "") + page.sum("jvm_memory_used_bytes", "Eden");
+    }
+
+    /** How often each thread has waited, for another thread, the network, the disk or a timer. Only Linux tells. */
+    private Map<Path, Long> waitsOfThreads() throws IOException {
+        Map<Path, Long> waits = new HashMap<>();
+        for (long process : pids) {
+            File[] threads = new File("/proc/" + process + "/task").listFiles();
+            for (File thread : threads == null ? new File[0] : threads) {
+                try {
+                    waits.put(thread.toPath(), statusOf(thread.toPath(), "voluntary_ctxt_switches:"));
+                } catch (IOException e) {
+                    if (thread.exists()) { // otherwise it has just ended
+                        throw e;
+                    }
+                }
+            }
+        }
+        return waits;
+    }
+
+    private static long statusOf(Path process, String field) throws IOException {
+        return Files.readAllLines(process.resolve("status")).stream()
+                .filter(line -> line.startsWith(field))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+                .sum();
     }
 
     private static long cpuNanos(List<Long> processes) {
@@ -138,11 +184,7 @@ public final class ServerFigures {
         if (pid == 0 || !Files.isDirectory(Path.of("/proc"))) {
             return 0;
         }
-        return Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")).stream()
-                        .filter(line -> line.startsWith("VmRSS:"))
-                        .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
-                        .sum()
-                / 1024.0;
+        return statusOf(Path.of("/proc", Long.toString(pid)), "VmRSS:") / 1024.0;
     }
 
     public Memory memory() throws IOException {

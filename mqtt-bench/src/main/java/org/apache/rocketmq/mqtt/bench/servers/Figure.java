@@ -23,13 +23,26 @@ enum Figure {
     PULLS("pulls", Figure.REQUESTS, "", "pulls"),
     OTHER_REQUESTS("other requests to brokers", Figure.REQUESTS, "", "other_requests"),
     SESSION_WRITES("session writes", Figure.REQUESTS, "", "session_writes"),
-    OTHER_CHANGES("other changes of the metadata", Figure.REQUESTS, "", "other_metadata_changes");
+    OTHER_CHANGES("other changes of the metadata", Figure.REQUESTS, "", "other_metadata_changes"),
+    LOG_ENTRIES("entries of its log", Figure.REQUESTS, "", "metadata_entries"),
+    WAKE_UPS("wake-ups of threads", Figure.GATEWAY, "", "wake_ups"),
+    ALLOCATED("allocated", Figure.GATEWAY, "", "allocated_bytes");
 
     /** What a message costs. All work has these figures, as far as its server gives them. */
-    static final List<Figure> COSTS =
-            List.of(PROCESSOR_TIME, BROKER_TIME, SENDS, PULLS, OTHER_REQUESTS, SESSION_WRITES, OTHER_CHANGES);
+    static final List<Figure> COSTS = List.of(
+            PROCESSOR_TIME,
+            BROKER_TIME,
+            SENDS,
+            PULLS,
+            OTHER_REQUESTS,
+            SESSION_WRITES,
+            OTHER_CHANGES,
+            LOG_ENTRIES,
+            WAKE_UPS,
+            ALLOCATED);
 
     private static final String REQUESTS = "requests_per_message";
+    private static final String GATEWAY = "gateway_per_message";
 
     private final String title;
     private final String table;
@@ -71,10 +84,10 @@ enum Figure {
         if (table.equals("server")) {
             return spread.text(1, " µs");
         }
-        if (this == HEAP) {
+        if (this == HEAP || this == ALLOCATED) {
             return spread.text(1000, " kB");
         }
-        if (table.equals(REQUESTS) || this == OUT_OF_ORDER) {
+        if (COSTS.contains(this) || this == OUT_OF_ORDER) {
             return spread.text(1, "");
         }
         return isTime() ? spread.text(1000, " ms") : spread.text(1, "/s");

@@ -20,14 +20,21 @@ final class RequestCountsTest {
                 mqtt_pulls_total{kind="tail"} 4
                 mqtt_meta_commands_total{kind="WriteSession"} 20
                 mqtt_meta_commands_total{kind="RenewNode"} 1
+                mqtt_meta_entries_total 7
                 """);
         MetricsPage other = MetricsPage.parse("mqtt_broker_requests_total{kind=\"send\"} 20");
 
         new RequestCounts(before, one.plus(other)).describe(report, 100);
 
-        assertThat(Stream.of("sends", "pulls", "other_requests", "session_writes", "other_metadata_changes")
+        assertThat(Stream.of(
+                                "sends",
+                                "pulls",
+                                "other_requests",
+                                "session_writes",
+                                "other_metadata_changes",
+                                "metadata_entries")
                         .map(name -> report.number(SECTION, "", name)))
-                .containsExactly(0.5, 0.05, 0.0, 0.2, 0.01);
+                .containsExactly(0.5, 0.05, 0.0, 0.2, 0.01, 0.07);
     }
 
     @Test
