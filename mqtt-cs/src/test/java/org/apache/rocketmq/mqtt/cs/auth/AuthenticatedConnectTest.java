@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -70,7 +71,9 @@ final class AuthenticatedConnectTest {
                                 fakes.meters),
                         true)
                 .then("hmac", new HmacAuthenticator("devices", "key"), true);
-        fakes.authenticator = chain;
+        // Another thread would continue on the test's event loop, while the test moves its clock.
+        fakes.authenticator = credentials -> CompletableFuture.completedStage(
+                chain.authenticate(credentials).toCompletableFuture().join());
     }
 
     @AfterEach

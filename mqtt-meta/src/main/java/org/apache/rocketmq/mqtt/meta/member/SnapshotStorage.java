@@ -67,6 +67,7 @@ final class SnapshotStorage implements StateMachineStorage {
 
     // used only by the thread that applies entries
     private final List<Snapshot> olderSnapshots = new ArrayList<>();
+    private boolean mayHaveSurplus;
     private long deletable = -1;
     private long logBytes;
     private long takenAtMillis;
@@ -96,6 +97,7 @@ final class SnapshotStorage implements StateMachineStorage {
         List<Path> found = finished();
         latest = found.isEmpty() ? null : info(found.get(0));
         deletable = latestIndex();
+        mayHaveSurplus = !olderSnapshots.isEmpty();
     }
 
     /** Counts the size of an applied entry. */
@@ -148,6 +150,7 @@ final class SnapshotStorage implements StateMachineStorage {
         Snapshot before = latest;
         if (before != null) {
             olderSnapshots.add(before);
+            mayHaveSurplus = true;
         }
         latest = info(finished);
         logBytes = 0;
@@ -193,7 +196,7 @@ final class SnapshotStorage implements StateMachineStorage {
 
     @Override
     public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
-        if (olderSnapshots.isEmpty()) {
+        if (!mayHaveSurplus) {
             return; // the library calls this method after each entry
         }
         Set<TermIndex> sent = olderSnapshots.stream()
@@ -208,6 +211,7 @@ final class SnapshotStorage implements StateMachineStorage {
                 olderSnapshots.removeIf(snapshot -> snapshot.getTermIndex().equals(at(old)));
             }
         }
+        mayHaveSurplus = found.stream().skip(kept).anyMatch(old -> sent.contains(at(old)));
     }
 
     @Override

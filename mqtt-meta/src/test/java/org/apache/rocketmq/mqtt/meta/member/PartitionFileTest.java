@@ -36,7 +36,7 @@ final class PartitionFileTest {
                 .start();
         String output = new String(writer.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-        assertThat(output).contains("IOException", "GroupFile.save");
+        assertThat(output).contains("IOException", "PartitionFile.save");
         assertThat(PartitionFile.load(directory)).contains(before);
         assertThat(directory.toFile().list()).containsExactly("group");
     }
