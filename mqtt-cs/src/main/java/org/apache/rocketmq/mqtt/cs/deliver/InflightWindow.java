@@ -295,6 +295,9 @@ final class InflightWindow {
                 releasing.remove(packetId);
                 sendPubRel.run();
             });
+            if (reserved != null) {
+                reserved.releaseIfDue();
+            }
         }
     }
 
@@ -349,6 +352,9 @@ final class InflightWindow {
     private void completed(int packetId) {
         if (!groups.completed(packetId) && context.writer.isStored()) {
             context.writer.add(new SessionChange.Completed(packetId));
+        }
+        if (reserved != null) {
+            reserved.releaseIfDue();
         }
         if (resender != null) {
             resender.proceed();

@@ -193,6 +193,14 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
     }
 
+    void qosChanges() {
+        onMoved(); // messages that were skipped at QoS 0 did not move the stored position, and would come with the new
+        // QoS
+        if (window.reserved != null) {
+            window.reserved.withdraw(queue());
+        }
+    }
+
     /** The end of the connection is too late for that if the gateway crashes. */
     private void storeKnownEntryIfDue() {
         if (context.writer.isStored() && !subscription.hasOtherReaders()) {
@@ -394,6 +402,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
         if (source.isEarly()) {
             context.meters.early.increment();
+        } else if (window.reserved != null && window.reserved.isInherited()) {
+            window.reserved.sends(next.message(), sourceOf(next));
         }
         source.advance(next);
         merge.sentEnd = Math.max(merge.sentEnd, next.commitLogOffset() + 1);
@@ -551,7 +561,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
         boolean unused = isRetry(message) && copies().isAcknowledged(message); // the copy has been read
         source.advance(message);
-        if (subscription.isOrdered && BacklogSkipper.covers(why)) {
+        if (subscription.isOrdered
+                && BacklogSkipper.covers(why)
+                && (window.reserved == null || !window.reserved.searches(queue(), broker))) {
             skipper = skipper == null ? new BacklogSkipper(context, source, queue(), broker) : skipper;
             skipper.dropped(why);
         }

@@ -217,8 +217,7 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
             return;
         }
         if (granted != subscription.qos()) {
-            // Messages that were skipped at QoS 0 did not move the stored position, and would come with the new QoS.
-            deliveries.forEach(QueueDelivery::onMoved);
+            deliveries.forEach(QueueDelivery::qosChanges);
         }
         granted = subscription.qos();
         options =

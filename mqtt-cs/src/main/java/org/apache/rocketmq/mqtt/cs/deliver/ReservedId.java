@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.Serial;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -50,16 +51,29 @@ final class ReservedId {
 
     private boolean isSteady;
 
-    /** In the field, the key has the series, the broker and the queue. The value has the number and the packet id. */
+    /** Null unless an inherited reservation has ended, and its PUBREL waits. */
+    private @Nullable Unused unused;
+
+    /** @param earlier the messages of QoS 2 without a PUBREC at that time */
+    private record Unused(Delivery.Queued source, List<Delivery> earlier) {}
+
+    /**
+     * In the field, the key has the series, the queue and the broker, which alone can contain a space. The value has the
+     * number and the packet id.
+     */
     private record Expected(Serial serial, String broker, QueueName queue) {
 
         static Expected of(String key, long value) {
             String[] parts = key.split(" ", 3);
-            return new Expected(new Serial(parts[0], value >>> ID_BITS), parts[1], new QueueName(parts[2]));
+            return new Expected(new Serial(parts[0], value >>> ID_BITS), parts[2], new QueueName(parts[1]));
         }
 
         String key() {
-            return serial.series() + ' ' + broker + ' ' + queue.value();
+            return serial.series() + ' ' + queue.value() + ' ' + broker;
+        }
+
+        boolean isIn(QueueName lightQueue, String atBroker) {
+            return queue.equals(lightQueue) && broker.equals(atBroker);
         }
     }
 
@@ -156,20 +170,47 @@ final class ReservedId {
         }
     }
 
+    /** The queue sends a message in its turn. One that follows the expected message shows that the broker lacks it. */
+    void sends(Message message, Delivery.Queued source) {
+        Serial serial = message.serial();
+        if (owner != null
+                && serial != null
+                && owner.isIn(source.queue(), source.broker())
+                && serial.series().equals(owner.serial.series())
+                && serial.number() > owner.serial.number()) {
+            endInherited(source.place() - 1);
+        }
+    }
+
+    /** Whether the queue must read each message, to find the one that the client may have. */
+    boolean searches(QueueName queue, String broker) {
+        return inheritedAfter != null && owner != null && owner.isIn(queue, broker);
+    }
+
     /** Earlier connections were sent no message behind the absence. The first one there shows that all before are read. */
     void moved(SessionWriter.QueueProgress source) {
         if (inheritedAfter != null
-                && owner != null
-                && owner.queue.equals(source.queue())
-                && owner.broker.equals(source.broker())
+                && searches(source.queue(), source.broker())
                 && !inheritedAfter.mayEndBehind(source.sentUpTo() - 1, source.broker())) {
             endInherited(source.sentUpTo() - 1);
         }
     }
 
     void unsubscribed(QueueName queue) {
+        withdraw(queue);
         if (owner != null && owner.queue.equals(queue)) {
             endInherited(0);
+        }
+    }
+
+    /** The subscription changes. After a crash, a reservation would raise its message to QoS 2 [MQTT-3.8.4-6]. */
+    void withdraw(QueueName queue) {
+        if (next != null && next.queue.equals(queue)) {
+            next = null;
+        }
+        if (inheritedAfter == null && owner != null && owner.queue.equals(queue)) {
+            owner = null;
+            clear();
         }
     }
 
@@ -178,9 +219,23 @@ final class ReservedId {
         Expected unsent = owner;
         if (inheritedAfter != null && unsent != null) {
             owner = null;
+            unused = new Unused(
+                    new Delivery.Queued(unsent.queue, unsent.broker, -1, passed),
+                    inflight.all().stream()
+                            .filter(each -> each.qos() == Qos.EXACTLY_ONCE && !each.released())
+                            .toList());
+            releaseIfDue();
+        }
+    }
+
+    /** Most clients hand a message over at its PUBREL, so that must follow the PUBREL of earlier ones [MQTT-4.6.0-5]. */
+    void releaseIfDue() {
+        Unused due = unused;
+        if (due != null && due.earlier.stream().noneMatch(inflight::isUnchanged)) {
+            unused = null;
             inheritedAfter = null;
             clear();
-            onUnused.accept(inflight.addReserved(new Delivery.Queued(unsent.queue, unsent.broker, -1, passed), 0));
+            onUnused.accept(inflight.addReserved(due.source, 0));
         }
     }
 

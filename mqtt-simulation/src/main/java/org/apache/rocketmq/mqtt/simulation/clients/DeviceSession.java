@@ -51,6 +51,9 @@ final class DeviceSession {
     /** Of the unreleased messages, by packet ID. */
     private final Map<Integer, byte[]> payloads = new HashMap<>();
 
+    private final Map<Integer, Delivery> unreleased = new HashMap<>();
+    private int releases;
+
     private MqttLink link;
 
     DeviceSession(MqttLink link, Acknowledgements acknowledgements) {
@@ -141,6 +144,9 @@ final class DeviceSession {
                     link.connection, DecodedPackets.describe(packet) + " while another message of QoS 2 had this ID");
         }
         Optional<Delivery> delivery = isNew ? record(link.connection, packet, payload) : Optional.empty();
+        if (qos == 2) {
+            delivery.ifPresent(arrival -> unreleased.put(id, arrival));
+        }
         if (qos > 0) {
             link.connection.windowUses.add(environment.now());
             acknowledgements.send(id, qos, () -> {
@@ -153,6 +159,7 @@ final class DeviceSession {
     void release(int id) {
         if (state.release(id)) {
             payloads.remove(id);
+            Optional.ofNullable(unreleased.remove(id)).ifPresent(arrival -> arrival.released = ++releases);
         }
         link.connection.windowUses.add(environment.now());
         link.acknowledge(ServerPacket.PUBCOMP, id);

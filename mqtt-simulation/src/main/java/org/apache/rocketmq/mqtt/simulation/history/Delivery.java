@@ -16,6 +16,9 @@ public final class Delivery {
     /** When the client wrote PUBACK or PUBREC on the same connection. */
     public long acknowledged = NEVER;
 
+    /** At QoS 2, its number among the messages that its session has released; 0 before the PUBREL. */
+    public int released;
+
     public Delivery(Message message, Connection connection, int qos, long at) {
         this.message = message;
         this.connection = connection;

@@ -90,6 +90,30 @@ final class ReservedIdsTest {
         assertAllCameOnce();
     }
 
+    /** Most clients hand a message over at its PUBREL. */
+    @Test
+    void anExpiredMessageIsReleasedAfterAnEarlierOne_MQTT_4_6_0_5() {
+        start(Variant.plain());
+        perform(new Action.Stall(READER, Action.Stall.Way.DOES_NOT_ACKNOWLEDGE, 600_000), 1);
+        Message earlier = publish(OTHER, NEXT);
+        Message expired = sendAndCrash(new Content(List.of("a/x"), 2, Content.Option.EXPIRY, 2), 20_000);
+        pass(30_000);
+
+        assertAllCameOnce();
+        assertThat(releaseOf(expired)).isEqualTo(releaseOf(earlier) + 1);
+    }
+
+    @Test
+    void aLoweredQosHoldsAfterACrash_MQTT_3_8_4_6() {
+        start(Variant.plain());
+        perform(new Action.Subscribe(READER, "a/x", 1, List.of()), 2_000);
+        crash(5_000);
+        Message whileAway = publish(writer, NEXT);
+        pass(20_000);
+
+        assertThat(whileAway.deliveries).singleElement().matches(each -> each.qos == 1);
+    }
+
     @Test
     void theIdOfADisplacedMessageIsReleased() {
         start(Variant.plain().with("backlogLatestOnly", "a/x"));
@@ -106,11 +130,14 @@ final class ReservedIdsTest {
         cutOff();
         Message lost = publish(writer, NEXT);
         cluster.rocketMq().brokers().get(0).inject(BrokerFault.POWER_LOSS, Duration.ofSeconds(5));
-        crash(1_000);
-        pass(40_000);
+        crash(30_000);
+        pass(20_000);
+        Message later = publish(writer, NEXT);
+        pass(20_000);
 
         assertAllCameOnce();
         assertThat(lost.destroyed).isTrue();
+        assertThat(releaseOf(lost)).isPositive().isLessThan(releaseOf(later));
     }
 
     enum Change {
@@ -257,6 +284,10 @@ final class ReservedIdsTest {
                 .allSatisfy(each -> assertThat(each.deliveries).as("%s", each).hasSize(1));
         assertThat(clients.history().protocolErrors).isEmpty();
         assertThat(world.failures()).allMatch(each -> each.text().contains("has a stalled index")); // of INDEX_LAG
+    }
+
+    private static int releaseOf(Message message) {
+        return message.deliveries.get(0).released;
     }
 
     private Message publish(Profile publisher, Content content) {
