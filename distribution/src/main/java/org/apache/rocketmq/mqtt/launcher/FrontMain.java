@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -55,7 +52,11 @@ public final class FrontMain implements Launch.Part {
             this.urls = clients.listeners().stream()
                     .map(each -> Listening.mqttUrl(each, mqttAddress(each.name())))
                     .toList();
-            this.admin = openPages();
+            this.admin = Listening.openPages(
+                    settings.admin(),
+                    settings.listen(),
+                    new AdminServer.Pages(meters::scrape, readiness::check, this::status),
+                    meters);
         } catch (RuntimeException e) {
             front.close();
             throw e;
@@ -91,17 +92,6 @@ public final class FrontMain implements Launch.Part {
         } catch (UnknownHostException e) {
             // the message begins with the name that has no address
             return String.valueOf(e.getMessage()).split(":", -1)[0] + ":" + listener.getPort();
-        }
-    }
-
-    private AdminServer openPages() {
-        try {
-            return AdminServer.open(
-                    settings.admin(), new AdminServer.Pages(meters::scrape, readiness::check, this::status), meters);
-        } catch (BindException e) {
-            throw StartException.unbound(settings.listen(), settings.admin().address(), e);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

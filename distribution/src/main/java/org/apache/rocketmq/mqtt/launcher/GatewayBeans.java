@@ -589,7 +589,7 @@ class GatewayBeans {
                                 folder.resolve("charts")),
                         deviceFeatures.forApi()),
                 new Access(tokens, bans, new AuditLog(durableState.nodeName(), folder.resolve("audit.jsonl"), host)),
-                new People(accessFeed, settings.admin().signIn(), new OperatorHashing(), host, host),
+                People.of(accessFeed, settings.admin().signIn(), new OperatorHashing(), host, host),
                 host);
         Scheduler.RepeatingTask unusedFigures = scheduler.every(FIGURES_MILLIS, api::recordFigures);
         Scheduler.RepeatingTask unusedFiles = scheduler.every(FILE_COMPARISON_MILLIS, api::compareFiles);

@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.api.access.Tokens;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -80,7 +81,7 @@ final class AccessAgreementTest {
         final FileAuthenticator logins = new FileAuthenticator(
                 Host.system(),
                 new FileAuthenticator.Settings(folder.resolve("users"), 1, ""),
-                StoredUsers.of(feed, names -> {}),
+                StoredUsers.of(feed, Tenants.none(), names -> {}),
                 false,
                 scheduler,
                 new CountingMeters());

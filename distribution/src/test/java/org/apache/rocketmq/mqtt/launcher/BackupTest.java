@@ -22,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.process.Commands;
 import org.apache.rocketmq.mqtt.launcher.process.Listening;
@@ -61,7 +63,7 @@ final class BackupTest {
     void backupOfARunningGatewayRestoresSessionsUsersAndTokensOnAnotherHost() throws Exception {
         Files.writeString(home.resolve("conf/service.conf"), "auth=file\nusersFile=data/users\n");
         new UsersFile(Files.createDirectory(home.resolve("data")).resolve("users"))
-                .put("alice", "secret".getBytes(UTF_8));
+                .put("alice", PasswordHash.of(Host.system(), "secret".getBytes(UTF_8)));
         String topic = "backup" + UUID.randomUUID().toString().substring(0, 8) + "/a";
         String token;
         try (Gateway gateway = start(home);

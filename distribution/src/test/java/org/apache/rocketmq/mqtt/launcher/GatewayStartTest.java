@@ -16,7 +16,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
+import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.process.StartException;
@@ -114,7 +116,7 @@ final class GatewayStartTest {
     @Test
     void usersOfAFileCanConnect() throws Exception {
         Path users = folder.resolve("users");
-        new UsersFile(users).put("alice", "one".getBytes(StandardCharsets.UTF_8));
+        new UsersFile(users).put("alice", PasswordHash.of(Host.system(), "one".getBytes(StandardCharsets.UTF_8)));
         Map<String, String> chain = Map.of(
                 "MQTT_AUTH", "x509,file,hmac",
                 "MQTT_USERS_FILE", users.toString(),
@@ -126,7 +128,7 @@ final class GatewayStartTest {
                             .getReasonCode())
                     .isEqualTo(MqttException.REASON_CODE_FAILED_AUTHENTICATION);
 
-            new UsersFile(users).put("alice", "two".getBytes(StandardCharsets.UTF_8));
+            new UsersFile(users).put("alice", PasswordHash.of(Host.system(), "two".getBytes(StandardCharsets.UTF_8)));
             await().atMost(30, TimeUnit.SECONDS)
                     .untilAsserted(() -> assertThatCode(() -> connect(gateway, "c", "alice", "two"))
                             .doesNotThrowAnyException());

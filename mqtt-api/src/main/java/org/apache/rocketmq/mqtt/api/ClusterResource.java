@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.cluster.FrontWatch;
 import org.apache.rocketmq.mqtt.api.cluster.Fronts;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls.NoDetails;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
@@ -31,8 +32,6 @@ final class ClusterResource {
     private final Operation<NoDetails, GatewayReport> report;
     private final Operation<Draining, GatewayReport> drain;
     private final Supplier<CompletionStage<Totals>> totals;
-
-    record NoDetails() {}
 
     record Draining(boolean isWanted) {}
 
@@ -76,11 +75,11 @@ final class ClusterResource {
         this.forwards = new ForwardFailures(ports.devices(), calls);
         this.calls = calls;
         this.totals = ports.totals();
-        this.report = calls.define(
+        this.report = calls.defineSync(
                 "gateway.report",
                 NoDetails.class,
                 GatewayReport.class,
-                request -> CompletableFuture.completedStage(ports.report().get()));
+                request -> ports.report().get());
         this.drain = calls.define("gateway.drain", Draining.class, GatewayReport.class, request -> {
             ports.draining().accept(request.isWanted());
             return CompletableFuture.completedStage(ports.report().get());

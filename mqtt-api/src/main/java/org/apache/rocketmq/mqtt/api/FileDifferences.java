@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.api.access.Tokens;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls.NoDetails;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.slf4j.Logger;
@@ -22,15 +23,13 @@ import org.slf4j.LoggerFactory;
 final class FileDifferences {
     private static final Logger LOG = LoggerFactory.getLogger(FileDifferences.class);
 
-    private final Operation<Nothing, Digests> digests;
+    private final Operation<NoDetails, Digests> digests;
     private final AtomicReference<List<String>> logged = new AtomicReference<>(List.of());
 
     record Digests(String gateway, Map<String, String> byKey) {}
 
-    record Nothing() {}
-
     FileDifferences(AccessSource source, Tokens tokens, GatewayCalls calls) {
-        digests = calls.define("access.files", Nothing.class, Digests.class, request -> {
+        digests = calls.define("access.files", NoDetails.class, Digests.class, request -> {
             Map<String, String> own = new HashMap<>(source.fileDigests());
             own.put("apiTokensFile", tokens.fileDigest());
             return CompletableFuture.completedStage(new Digests(calls.nodes().self(), own));
@@ -39,7 +38,7 @@ final class FileDifferences {
 
     /** Returns a warning for each file that differs, and logs the new ones. Never fails. */
     CompletionStage<List<String>> find() {
-        return digests.askLiving(new Nothing()).thenApply(answers -> {
+        return digests.askLiving(new NoDetails()).thenApply(answers -> {
             List<String> warnings = warnings(answers.answers());
             List<String> known = logged.getAndSet(warnings);
             warnings.stream().filter(text -> !known.contains(text)).forEach(text -> LOG.warn("{}", text));

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls.NoDetails;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.state.Forward;
@@ -17,8 +18,6 @@ final class ForwardFailures {
     private final StoredForwards stored;
     private final Tenants tenants;
     private final Operation<NoDetails, Part> read;
-
-    record NoDetails() {}
 
     record Part(String gateway, List<Running> forwards) {}
 

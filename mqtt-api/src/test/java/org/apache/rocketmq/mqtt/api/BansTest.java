@@ -53,8 +53,8 @@ final class BansTest {
     }
 
     private boolean mayConnect(String client, String user, String address) {
-        BanCheck check =
-                new BanCheck(gateway.bans, credentials -> CompletableFuture.completedStage(new Accepted(user)));
+        BanCheck check = new BanCheck(
+                gateway.bans, credentials -> CompletableFuture.completedStage(new Accepted(user)), Tenants.none());
         return check.authenticate(new Credentials(new ClientId(client), user, null, address))
                         .toCompletableFuture()
                         .join()
@@ -108,7 +108,8 @@ final class BansTest {
         change("PUT", "/bans/client/erp", "", "ChangedBan");
         BanCheck check = new BanCheck(
                 gateway.bans,
-                credentials -> CompletableFuture.completedStage(new Accepted("ann", new ClientId("erp"), null)));
+                credentials -> CompletableFuture.completedStage(new Accepted("ann", new ClientId("erp"), null)),
+                Tenants.none());
 
         assertThat(check.authenticate(new Credentials(new ClientId("amqp"), "ann", null, "192.0.2.1")))
                 .isCompletedWithValue(RefusalReason.BANNED.verdict());

@@ -44,7 +44,7 @@ final class SignInCluster implements AutoCloseable {
         InMemoryCluster cluster = new InMemoryCluster();
         SignInSettings settings = new SignInSettings(Duration.ofHours(1), provider);
         Function<AccessFeed, People> people = ofTokens ->
-                new People(newFeed(), settings, hashing, () -> Instant.ofEpochMilli(millis.get()), Host.system());
+                People.of(newFeed(), settings, hashing, () -> Instant.ofEpochMilli(millis.get()), Host.system());
         one = new TestGateway(cluster.join("one"), new FakeDirectory(), folder, people);
         two = new TestGateway(cluster.join("two"), new FakeDirectory(), folder, people);
         store.listen(() -> feeds.stream().filter(feed -> !losesNotifications).forEach(AccessFeed::check));

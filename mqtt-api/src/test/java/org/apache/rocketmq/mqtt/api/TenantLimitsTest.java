@@ -97,7 +97,7 @@ final class TenantLimitsTest extends TwoGateways {
                 cluster.join("three"),
                 directory,
                 folder,
-                feed -> new People(feed, SignInSettings.DEFAULT, hashing, InstantSource.system(), Host.system()))) {
+                feed -> People.of(feed, SignInSettings.DEFAULT, hashing, InstantSource.system(), Host.system()))) {
             Future<HttpResponse<String>> first =
                     threads.submit(() -> three.send("PUT", "/operators/x?tenant=acme", PERSON));
             begun.join();

@@ -107,7 +107,7 @@ final class TestGateway implements AutoCloseable {
                 member,
                 directory,
                 folder,
-                feed -> new People(
+                feed -> People.of(
                         feed, SignInSettings.DEFAULT, new FastHashing(), InstantSource.system(), Host.system()));
     }
 

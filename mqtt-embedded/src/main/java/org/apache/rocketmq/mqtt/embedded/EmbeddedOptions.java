@@ -30,10 +30,6 @@ public record EmbeddedOptions(
         return new EmbeddedOptions(dataFolder, 0, 0, "broker-a", Map.of());
     }
 
-    public EmbeddedOptions withPorts(int newNameServerPort, int newBrokerPort) {
-        return new EmbeddedOptions(dataFolder, newNameServerPort, newBrokerPort, brokerName, properties);
-    }
-
     public EmbeddedOptions withBrokerName(String newBrokerName) {
         return new EmbeddedOptions(dataFolder, nameServerPort, brokerPort, newBrokerName, properties);
     }

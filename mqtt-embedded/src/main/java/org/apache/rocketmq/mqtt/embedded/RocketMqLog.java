@@ -3,14 +3,10 @@ package org.apache.rocketmq.mqtt.embedded;
 
 import java.util.concurrent.Callable;
 import org.apache.rocketmq.logging.org.slf4j.ILoggerFactory;
-import org.apache.rocketmq.logging.org.slf4j.IMarkerFactory;
 import org.apache.rocketmq.logging.org.slf4j.Marker;
 import org.apache.rocketmq.logging.org.slf4j.event.Level;
-import org.apache.rocketmq.logging.org.slf4j.helpers.BasicMarkerFactory;
 import org.apache.rocketmq.logging.org.slf4j.helpers.LegacyAbstractLogger;
-import org.apache.rocketmq.logging.org.slf4j.helpers.NOPMDCAdapter;
-import org.apache.rocketmq.logging.org.slf4j.spi.MDCAdapter;
-import org.apache.rocketmq.logging.org.slf4j.spi.SLF4JServiceProvider;
+import org.apache.rocketmq.logging.org.slf4j.helpers.NOP_FallbackServiceProvider;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,13 +16,10 @@ import org.slf4j.helpers.MessageFormatter;
  * Forwards log messages from RocketMQ's own copy of SLF4J to the SLF4J on the class path. The module does not
  * register this service itself, so that each module decides about the logs of its tests.
  */
-public final class RocketMqLog implements SLF4JServiceProvider {
+public final class RocketMqLog extends NOP_FallbackServiceProvider {
 
     private static final ThreadLocal<LoggedFaults> FAULTS = new ThreadLocal<>();
     private static final ThreadLocal<Boolean> QUIET = new InheritableThreadLocal<>();
-
-    private final IMarkerFactory markers = new BasicMarkerFactory();
-    private final MDCAdapter context = new NOPMDCAdapter();
 
     /** Runs a step, and collects the faults that RocketMQ logs meanwhile on this thread. */
     static boolean collecting(LoggedFaults faults, Callable<Boolean> step) throws Exception {
@@ -52,24 +45,6 @@ public final class RocketMqLog implements SLF4JServiceProvider {
     public ILoggerFactory getLoggerFactory() {
         return Bridge::new;
     }
-
-    @Override
-    public IMarkerFactory getMarkerFactory() {
-        return markers;
-    }
-
-    @Override
-    public MDCAdapter getMDCAdapter() {
-        return context;
-    }
-
-    @Override
-    public String getRequestedApiVersion() {
-        return "2.0.0";
-    }
-
-    @Override
-    public void initialize() {}
 
     private static final class Bridge extends LegacyAbstractLogger {
 

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.embedded;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import org.apache.rocketmq.common.UtilAll;
 
 /**
  * One {@link EmbeddedRocketMq} for all tests of a JVM. It starts with the first {@link #get()} and ends with the JVM,
@@ -38,20 +37,13 @@ public final class SharedRocketMq {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(folder.toFile()), "shared-rocketmq-end"));
+            // The broker still runs, so that it may create files that remain.
+            Runtime.getRuntime()
+                    .addShutdownHook(new Thread(() -> UtilAll.deleteFile(folder.toFile()), "shared-rocketmq-end"));
             return EmbeddedRocketMq.start(EmbeddedOptions.in(folder)
                     .withProperty(Settings.IN_ROCKSDB, inRocksDb())
                     // Each flush compares 38 MB, and this broker never starts again.
                     .withProperty("timerFlushIntervalMs", "3600000"));
         }
-    }
-
-    /** The broker still runs, so that it may create files that remain. */
-    private static void delete(File file) {
-        File[] children = file.listFiles();
-        if (children != null) {
-            Arrays.stream(children).forEach(SharedRocketMq::delete);
-        }
-        boolean unused = file.delete();
     }
 }

@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.TransactionListener;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
@@ -42,7 +43,12 @@ final class EmbeddedRocketMqTest {
     void keepsMessagesAndOffsetsWhenItsLightQueuesMoveFromFilesToRocksDb() throws Exception {
         EmbeddedOptions options = EmbeddedOptions.in(folder).withBrokerName("kept");
         EmbeddedRocketMq first = EmbeddedRocketMq.start(options.withProperty(Settings.IN_ROCKSDB, "false"));
-        EmbeddedOptions samePorts = options.withPorts(first.nameServerPort(), first.brokerPort());
+        EmbeddedOptions samePorts = new EmbeddedOptions(
+                options.dataFolder(),
+                first.nameServerPort(),
+                first.brokerPort(),
+                options.brokerName(),
+                options.properties());
         try (LightQueueClient client = new LightQueueClient(first, "Kept")) {
             client.send("before", "%LMQ%Kept%a");
             client.readFirst("%LMQ%Kept%a");
@@ -127,7 +133,7 @@ final class EmbeddedRocketMqTest {
     @Test
     void namesThePortThatIsTaken() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            EmbeddedOptions options = EmbeddedOptions.in(folder).withPorts(taken.getLocalPort(), 0);
+            EmbeddedOptions options = new EmbeddedOptions(folder, taken.getLocalPort(), 0, "broker-a", Map.of());
 
             assertThatThrownBy(() -> EmbeddedRocketMq.start(options))
                     .isInstanceOf(EmbeddedStartException.class)

@@ -2,6 +2,8 @@
 package org.apache.rocketmq.mqtt.launcher.config;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
@@ -20,16 +22,8 @@ public record DeviceSettings(
         BacklogLimits backlogs) {
     /** For the settings that a plug-in of an earlier release creates. */
     static DeviceSettings defaults() {
-        return of(AutoSubscriptions.NONE, BacklogLimits.NONE, new Values() {
-            @Override
-            public <T> T get(Key<T> key) {
-                return key.syntax().parse(key.fallback()).orElseThrow();
-            }
-        });
-    }
-
-    private interface Values {
-        <T> T get(Key<T> key);
+        Configuration nothingSet = new Configuration(Map.of(), Set.of(), List.of(), List.of(), List.of());
+        return of(AutoSubscriptions.NONE, BacklogLimits.NONE, nothingSet);
     }
 
     static DeviceSettings of(Validation checked) {
@@ -54,7 +48,7 @@ public record DeviceSettings(
             checked.warn(
                     checked.where(DeviceKeys.RETAINED_MAX_AGE) + ": has no effect yet (expected: compatibleWith=none)");
         }
-        return of(subscriptions, backlogs, checked::get);
+        return of(subscriptions, backlogs, checked.values());
     }
 
     private static FilterLimits limits(
@@ -67,7 +61,7 @@ public record DeviceSettings(
         }
     }
 
-    private static DeviceSettings of(AutoSubscriptions subscriptions, BacklogLimits backlogs, Values values) {
+    private static DeviceSettings of(AutoSubscriptions subscriptions, BacklogLimits backlogs, Configuration values) {
         return new DeviceSettings(
                 subscriptions,
                 new ReplaySettings(

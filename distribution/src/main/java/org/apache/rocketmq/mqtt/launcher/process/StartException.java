@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.capability.AccessRights;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
@@ -52,10 +53,7 @@ public final class StartException extends RuntimeException {
 
     /** An address cannot be bound, for example because its port is in use. The message names the setting to change. */
     public static StartException unbound(ListenSettings settings, InetSocketAddress address, Throwable fault) {
-        Throwable origin = fault;
-        while (origin.getCause() != null) {
-            origin = origin.getCause();
-        }
+        Throwable origin = Stages.causesOf(fault).reduce(fault, (outer, inner) -> inner);
         String text = String.valueOf(origin.getMessage());
         String reason =
                 text.substring(text.lastIndexOf(": ") + 1).strip(); // native transports name their call before it
@@ -89,13 +87,9 @@ public final class StartException extends RuntimeException {
 
     /** Netty's native transports throw their own exception instead of a {@link BindException}. */
     public static boolean isUnbound(Throwable fault) {
-        for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
-            if (cause instanceof BindException
-                    || String.valueOf(cause.getMessage()).contains("bind(..) failed")) {
-                return true;
-            }
-        }
-        return false;
+        return Stages.causesOf(fault)
+                .anyMatch(cause -> cause instanceof BindException
+                        || String.valueOf(cause.getMessage()).contains("bind(..) failed"));
     }
 
     /** Whether a later start may succeed without a change. */

@@ -166,7 +166,7 @@ public record AccessReport(
 
     private static Stream<RuleListing> listings(RuleAuthorizer rules, Tenant tenant) {
         return tenant.isDefault()
-                ? Stream.of(rules.storedListing(), rules.listing())
+                ? Stream.of(rules.storedListing(Tenant.DEFAULT), rules.listing())
                 : Stream.of(rules.storedListing(tenant));
     }
 

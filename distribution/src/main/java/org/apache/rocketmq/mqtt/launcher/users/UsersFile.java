@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.apache.rocketmq.mqtt.common.file.FileText;
-import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.cs.auth.Users;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +31,6 @@ public final class UsersFile {
 
     public UsersFile(Path path) {
         this.path = path.toAbsolutePath();
-    }
-
-    /** Adds a user or changes a password. @return whether the user existed */
-    public boolean put(String user, byte[] password) throws IOException {
-        return put(user, PasswordHash.of(Host.system(), password));
     }
 
     /** Adds a user or changes a password. @return whether the user existed */

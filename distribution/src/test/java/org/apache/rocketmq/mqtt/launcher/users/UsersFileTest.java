@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.process.Jvm;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
@@ -37,7 +38,7 @@ final class UsersFileTest {
     }
 
     private boolean put(String user, String password) throws IOException {
-        return users.put(user, password.getBytes(StandardCharsets.UTF_8));
+        return users.put(user, PasswordHash.of(Host.system(), password.getBytes(StandardCharsets.UTF_8)));
     }
 
     private List<String> lines() throws IOException {

@@ -20,8 +20,6 @@ public record Chart(Map<Long, Load> loads, List<Mark> marks) {
     /** Gateways notice the same event within this time. */
     private static final Duration SAME_EVENT = Duration.ofSeconds(30);
 
-    public static final Chart EMPTY = new Chart(Map.of(), List.of());
-
     /** Fills the gaps with the record of another gateway, which was running when this one was not. */
     public Chart plus(Chart other) {
         Map<Long, Load> all = new TreeMap<>(other.loads);

@@ -16,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls.NoDetails;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Answers;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -41,8 +42,6 @@ public final class ChartRecorder {
     private final Map<String, Reading> readings = new HashMap<>();
     private final Map<String, Load> loads = new HashMap<>();
     private long recordedStep;
-
-    private record NoDetails() {}
 
     /**
      * @param own the meters of this gateway

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.api.cluster;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls.NoDetails;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
 
@@ -11,20 +12,18 @@ import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
  * without this request. Any thread.
  */
 public final class AccessBarrier {
-    private final Operation<Nothing, Nothing> catchUp;
-
-    record Nothing() {}
+    private final Operation<NoDetails, NoDetails> catchUp;
 
     public AccessBarrier(AccessFeed feed, GatewayCalls calls) {
         catchUp = calls.define(
                 "access.catchUp",
-                Nothing.class,
-                Nothing.class,
+                NoDetails.class,
+                NoDetails.class,
                 request -> feed.catchUp().thenApply(done -> request));
     }
 
     /** Returns the live gateways that have not confirmed the change. Fails only if the write does. */
     public CompletionStage<List<Unreached>> after(CompletionStage<?> write) {
-        return write.thenCompose(done -> catchUp.askLiving(new Nothing())).thenApply(Operation.Answers::unreached);
+        return write.thenCompose(done -> catchUp.askLiving(new NoDetails())).thenApply(Operation.Answers::unreached);
     }
 }

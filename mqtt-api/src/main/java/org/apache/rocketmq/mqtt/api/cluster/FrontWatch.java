@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.rocketmq.mqtt.api.cluster.FrontCensus.Report;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls.NoDetails;
 import org.apache.rocketmq.mqtt.api.cluster.StoredFronts.Row;
 import org.apache.rocketmq.mqtt.api.cluster.StoredFronts.Rows;
 import org.apache.rocketmq.mqtt.common.internal.compat.ClusterFormats;
@@ -47,8 +48,6 @@ public final class FrontWatch {
 
     private volatile Fronts latest = Fronts.NONE;
 
-    record NoDetails() {}
-
     /** The result of {@link #forget}. */
     public enum Forgetting {
         DONE,
@@ -59,12 +58,11 @@ public final class FrontWatch {
     public FrontWatch(GatewayCalls calls, Bookmarks bookmarks) {
         this.calls = calls;
         this.stored = new StoredFronts(bookmarks);
-        this.report = calls.define(
+        this.report = calls.defineSync(
                 "fronts.links",
                 NoDetails.class,
                 Report.class,
-                request -> CompletableFuture.completedStage(
-                        new Report(calls.nodes().self(), survey())));
+                request -> new Report(calls.nodes().self(), survey()));
     }
 
     /** To be called once, before the gateway accepts fronts. */

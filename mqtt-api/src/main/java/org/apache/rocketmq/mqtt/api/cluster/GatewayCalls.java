@@ -40,6 +40,9 @@ public final class GatewayCalls {
 
     private record Stop(String gateway) {}
 
+    /** The question or answer of an operation that needs no data. */
+    public record NoDetails() {}
+
     /** @param threads do the work of requests from other gateways */
     public GatewayCalls(Nodes nodes, Peers peers, Executor threads, Host host) {
         this.host = host;
@@ -79,6 +82,12 @@ public final class GatewayCalls {
         Operation<Q, A> operation = new Operation<>(this, name, request, answer, local);
         operations.put(name, operation);
         return operation;
+    }
+
+    /** Defines an operation that this gateway answers without waiting. */
+    public <Q extends Record, A extends Record> Operation<Q, A> defineSync(
+            String name, Class<Q> request, Class<A> answer, Function<Q, A> local) {
+        return define(name, request, answer, local.andThen(CompletableFuture::completedStage));
     }
 
     <Q extends Record, A extends Record> CompletionStage<A> ask(

@@ -12,7 +12,7 @@ import org.apache.rocketmq.mqtt.api.resource.Contract;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the clients that an operator should look at, and names the commands that list them. */
-final class Attention {
+record Attention(ApiClient api) {
 
     private static final List<String> COLUMNS = List.of("clients", "problem", "command");
 
@@ -20,8 +20,6 @@ final class Attention {
             new Problem("reconnects", "withoutDisconnect", "reconnecting constantly"),
             new Problem("denied", null, "denied by the rules"),
             new Problem("behind", null, "slow"));
-
-    private final ApiClient api;
 
     /**
      * A list of clients.
@@ -41,10 +39,6 @@ final class Attention {
         boolean has(JsonObject client, long least) {
             return client.get(by == null ? "value" : by).getAsDouble() >= least;
         }
-    }
-
-    Attention(ApiClient api) {
-        this.api = api;
     }
 
     /** A row for each problem that clients have. */

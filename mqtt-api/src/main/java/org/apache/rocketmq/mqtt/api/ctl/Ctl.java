@@ -16,7 +16,7 @@ import org.apache.rocketmq.mqtt.common.internal.state.Bridge;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one command. Data goes to the standard output, everything else to the standard error. */
-public final class Ctl {
+public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messages, Confirmation confirmation) {
 
     static final int FAILED = 1;
     static final int NOT_REACHABLE = 3;
@@ -26,12 +26,6 @@ public final class Ctl {
     private static final int MAX_PAGE = 1_000;
     private static final String RANKED = "100";
     private static final String NONE_FOUND = "mqttctl: none found";
-
-    private final ApiClient api;
-    private final Login login;
-    private final PrintStream out;
-    private final PrintStream messages;
-    private final Confirmation confirmation;
 
     /** Asks the user. */
     @FunctionalInterface
@@ -59,14 +53,6 @@ public final class Ctl {
                 out,
                 messages,
                 confirmation);
-    }
-
-    private Ctl(ApiClient api, Login login, PrintStream out, PrintStream messages, Confirmation confirmation) {
-        this.api = api;
-        this.login = login;
-        this.out = out;
-        this.messages = messages;
-        this.confirmation = confirmation;
     }
 
     /** @return the exit code */

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.api.ctl;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.PrintStream;
 
@@ -22,13 +21,9 @@ record OtherGateways(ApiClient api) {
     }
 
     private static boolean hasOther(JsonArray gateways, String drained) {
-        for (JsonElement each : gateways) {
-            JsonObject gateway = each.getAsJsonObject();
-            if (gateway.get("state").getAsString().equals("ready")
-                    && !gateway.get("name").getAsString().equals(drained)) {
-                return true;
-            }
-        }
-        return false;
+        return gateways.asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .anyMatch(each -> each.get("state").getAsString().equals("ready")
+                        && !each.get("name").getAsString().equals(drained));
     }
 }

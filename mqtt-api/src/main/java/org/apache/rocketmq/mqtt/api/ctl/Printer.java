@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -15,17 +16,11 @@ import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.jspecify.annotations.Nullable;
 
 /** Prints answers for people. */
-final class Printer {
+record Printer(PrintStream out) {
 
     private static final String GAP = "  ";
     private static final String BOUND = "Bound";
     private static final int PAYLOAD_IN_TABLE = 60;
-
-    private final PrintStream out;
-
-    Printer(PrintStream out) {
-        this.out = out;
-    }
 
     /**
      * Prints a line for each item, with aligned columns. Omits columns without any value.
@@ -33,10 +28,7 @@ final class Printer {
      * @param columns names of properties, such as {@code connection.address}; {@code value=connects} sets the heading
      */
     void table(JsonArray items, List<String> columns) {
-        List<String> lines = new ArrayList<>();
-        for (int i = 0; i <= items.size(); i++) {
-            lines.add("");
-        }
+        List<String> lines = new ArrayList<>(Collections.nCopies(items.size() + 1, ""));
         for (String column : columns) {
             List<String> cells = new ArrayList<>();
             boolean isEmpty = true;

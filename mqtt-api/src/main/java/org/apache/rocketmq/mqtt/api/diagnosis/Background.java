@@ -84,7 +84,7 @@ record Background(
         return new Background(refusals, denials, steps, members, Evidence.later(subscriptionsSince, time), isComplete);
     }
 
-    private static <T> List<T> both(List<T> one, List<T> other) {
+    static <T> List<T> both(List<T> one, List<T> other) {
         return Stream.concat(one.stream(), other.stream()).toList();
     }
 }

@@ -103,10 +103,9 @@ record Evidence(
                 Stream.concat(changes.stream(), other.changes.stream())
                         .sorted((one, two) -> one.at.compareTo(two.at))
                         .toList(),
-                Stream.concat(changedFilters.stream(), other.changedFilters.stream())
-                        .toList(),
+                Background.both(changedFilters, other.changedFilters),
                 later(changesSince, other.changesSince),
-                Stream.concat(connections.stream(), other.connections.stream()).toList(),
+                Background.both(connections, other.connections),
                 later(connectionsSince, other.connectionsSince),
                 allOmissions,
                 allMoves,

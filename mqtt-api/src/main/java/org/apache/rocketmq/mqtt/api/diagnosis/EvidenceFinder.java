@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.LostGateways;
@@ -53,11 +52,7 @@ public final class EvidenceFinder {
         this.history = history;
         this.omissions = omissions;
         lost = calls.lost();
-        evidence = calls.define(
-                "history.evidence",
-                Question.class,
-                Evidence.class,
-                question -> CompletableFuture.completedStage(find(question)));
+        evidence = calls.defineSync("history.evidence", Question.class, Evidence.class, this::find);
     }
 
     /** An operator has deleted a session. */

@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.api.diagnosis;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.history.History;
 import org.apache.rocketmq.mqtt.api.history.SubscriptionHistory;
@@ -23,11 +22,7 @@ public record FormerStarts(History history) {
     record Starts(List<Start> items, Instant since) {}
 
     public void serve(GatewayCalls calls) {
-        calls.define(
-                "history.starts",
-                Question.class,
-                Starts.class,
-                question -> CompletableFuture.completedStage(find(question)));
+        calls.defineSync("history.starts", Question.class, Starts.class, this::find);
     }
 
     private Starts find(Question question) {

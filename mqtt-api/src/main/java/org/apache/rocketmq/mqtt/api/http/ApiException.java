@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.api.http;
 
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** A request fails. The message is sent to the client: it names the value and what was expected. */
 public final class ApiException extends RuntimeException {
@@ -42,21 +43,17 @@ public final class ApiException extends RuntimeException {
     }
 
     public ApiException(Code code, String detail) {
-        super(detail);
-        this.code = code;
-        this.allowed = List.of();
+        this(code, detail, null, List.of());
     }
 
-    private ApiException(String detail, List<String> allowed) {
-        super(detail);
-        this.code = Code.METHOD_NOT_ALLOWED;
+    private ApiException(Code code, String detail, @Nullable Throwable cause, List<String> allowed) {
+        super(detail, cause);
+        this.code = code;
         this.allowed = allowed;
     }
 
     public ApiException(Code code, String detail, Throwable cause) {
-        super(detail, cause);
-        this.code = code;
-        this.allowed = List.of();
+        this(code, detail, cause, List.of());
     }
 
     /** @param expected what would be valid */
@@ -90,7 +87,11 @@ public final class ApiException extends RuntimeException {
     }
 
     static ApiException wrongMethod(String method, List<String> allowed) {
-        return new ApiException("method: " + method + " (expected: " + String.join(", ", allowed) + ")", allowed);
+        return new ApiException(
+                Code.METHOD_NOT_ALLOWED,
+                "method: " + method + " (expected: " + String.join(", ", allowed) + ")",
+                null,
+                allowed);
     }
 
     List<String> allowed() {

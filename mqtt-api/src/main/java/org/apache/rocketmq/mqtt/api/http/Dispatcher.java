@@ -45,10 +45,6 @@ public final class Dispatcher {
     private final AuditLog audit;
     private final Executor threads;
 
-    Dispatcher(List<Route> routes, Tokens tokens, AuditLog audit, Executor threads) {
-        this(routes, tokens, null, Tenants.none(), audit, threads);
-    }
-
     /** @param operators null if only tokens are accepted */
     public Dispatcher(
             List<Route> routes,
@@ -130,11 +126,7 @@ public final class Dispatcher {
         /** @throws ApiException if headers with this name have different values */
         @Nullable
         String header(String name) {
-            List<String> values = headers.getAll(name);
-            if (values.stream().distinct().count() > 1) {
-                throw ApiException.invalid(name, values.size() + " headers", "one");
-            }
-            return values.isEmpty() ? null : values.get(0);
+            return Request.single(name, headers.getAll(name), "headers");
         }
     }
 

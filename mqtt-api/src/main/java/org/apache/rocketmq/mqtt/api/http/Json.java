@@ -51,10 +51,6 @@ public final class Json {
     }
 
     /** Reads what a user has written. @throws ApiException if it is not valid, or has an unknown property */
-    static <T extends Record> T readStrictly(byte[] json, Class<T> type) {
-        return readStrictly(json, type, Scope.CLUSTER);
-    }
-
     static <T extends Record> T readStrictly(byte[] json, Class<T> type, Scope scope) {
         return convert(scope.enter(object(text(json))), type);
     }

@@ -4,10 +4,13 @@ package org.apache.rocketmq.mqtt.api.http;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.jspecify.annotations.Nullable;
 
@@ -58,11 +61,20 @@ public record Request(
 
     /** The value of a query parameter that may have only one, also if it is repeated; null if it is missing. */
     public @Nullable String query(String name) {
-        List<String> values = all(name);
+        return single(name, all(name), "values");
+    }
+
+    /** Returns the only distinct value of a parameter or header, or null if there is none. */
+    static @Nullable String single(String name, List<String> values, String kind) {
         if (values.stream().distinct().count() > 1) {
-            throw ApiException.invalid(name, values.size() + " values", "one");
+            throw ApiException.invalid(name, values.size() + " " + kind, "one");
         }
         return values.isEmpty() ? null : values.get(0);
+    }
+
+    /** Returns the value of a query parameter, or {@code otherwise} if it is missing. */
+    public String query(String name, String otherwise) {
+        return Objects.requireNonNullElse(query(name), otherwise);
     }
 
     public List<String> all(String name) {
@@ -114,6 +126,13 @@ public record Request(
             String shown = reason.contains(value) ? "" : JsonMistake.shortened(value) + ": ";
             throw new ApiException(ApiException.Code.INVALID_REQUEST, name + ": " + shown + reason, e);
         }
+    }
+
+    /** Returns the constant whose name in lower case is the text. */
+    public static <E extends Enum<E>> Optional<E> constant(E[] all, @Nullable String text) {
+        return Stream.of(all)
+                .filter(each -> each.name().toLowerCase(Locale.ROOT).equals(text))
+                .findFirst();
     }
 
     /** @param time null is valid too */

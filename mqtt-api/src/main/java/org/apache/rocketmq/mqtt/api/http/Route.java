@@ -95,10 +95,6 @@ public record Route(
         return new Route(method, path, role, audience, other, auditedBody, parameters, tenantNames);
     }
 
-    public Route withParameters(List<String> names) {
-        return withParameters(names, tenantNames);
-    }
-
     public Route withParameters(List<String> names, @Nullable Map<String, NameKind> inTenant) {
         return new Route(method, path, role, audience, handler, auditedBody, names, inTenant);
     }

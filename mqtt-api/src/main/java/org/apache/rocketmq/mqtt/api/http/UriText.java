@@ -2,12 +2,11 @@
 package org.apache.rocketmq.mqtt.api.http;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 
 /**
  * Decodes the texts of a URI, which is received as ISO 8859-1. Netty's decoder for UTF-8 would replace bytes that are not
@@ -45,15 +44,10 @@ final class UriText {
 
     private static String utf8(String name, String received) {
         byte[] bytes = received.getBytes(StandardCharsets.ISO_8859_1);
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            String shown = JsonMistake.shortened(new String(bytes, StandardCharsets.UTF_8));
-            throw new ApiException(
-                    ApiException.Code.INVALID_REQUEST, name + ": " + shown + " (expected: percent-encoded UTF-8)", e);
+        String text = PlainText.ofUtf8(bytes);
+        if (text == null) {
+            throw ApiException.invalidText(name, new String(bytes, StandardCharsets.UTF_8), "percent-encoded UTF-8");
         }
+        return text;
     }
 }

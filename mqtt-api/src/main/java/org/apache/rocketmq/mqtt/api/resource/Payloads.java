@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
+import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.jspecify.annotations.Nullable;
 
@@ -34,15 +32,10 @@ public final class Payloads {
     }
 
     public static Encoded encode(Payload payload) {
-        try {
-            String text = StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(payload.bytes()))
-                    .toString();
-            return new Encoded(text, PLAIN);
-        } catch (CharacterCodingException e) { // not an error: the payload is no text
-            return new Encoded(Base64.getEncoder().encodeToString(payload.bytes()), BASE64);
-        }
+        String text = PlainText.ofUtf8(payload.bytes());
+        return text == null
+                ? new Encoded(Base64.getEncoder().encodeToString(payload.bytes()), BASE64)
+                : new Encoded(text, PLAIN);
     }
 
     /** @param name of the property with the text */

@@ -14,24 +14,15 @@ import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
 import org.jspecify.annotations.Nullable;
 
-/** Signs people in by password, and hashes new passwords. Safe for any thread. */
-public final class Passwords {
+/**
+ * Signs people in by password, and hashes new passwords. Safe for any thread.
+ *
+ * @param thread a single one, so that parallel requests cannot pass the limit together
+ */
+public record Passwords(Operators operators, PasswordHashing hashing, GuessLimit guesses, Executor thread) {
 
     private static final int MIN_LENGTH = 12;
     private static final int MAX_LENGTH = 256;
-
-    private final Operators operators;
-    private final PasswordHashing hashing;
-    private final GuessLimit guesses;
-    private final Executor thread;
-
-    /** @param thread a single one, so that parallel requests cannot pass the limit together */
-    Passwords(Operators operators, PasswordHashing hashing, GuessLimit guesses, Executor thread) {
-        this.operators = operators;
-        this.hashing = hashing;
-        this.guesses = guesses;
-        this.thread = thread;
-    }
 
     public CompletionStage<SignedIn> signIn(String name, String password, String address) {
         Supplier<ApiException> wrong =

@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.api.access.AuditLog;
 import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.access.Tokens;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,8 @@ final class BodyCollectorTest {
         dispatcher = new Dispatcher(
                 List.of(Route.post("/size", Role.VIEWER, request -> answer)),
                 tokens,
+                null,
+                Tenants.none(),
                 new AuditLog("one", InstantSource.system()),
                 Runnable::run);
         pipeline = new HttpPipeline(new ApiRoutes(dispatcher), MAX_BODIES);

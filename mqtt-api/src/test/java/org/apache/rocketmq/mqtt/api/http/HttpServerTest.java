@@ -31,6 +31,7 @@ import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.access.Tokens;
 import org.apache.rocketmq.mqtt.api.http.HttpServer.Settings;
 import org.apache.rocketmq.mqtt.api.http.MonitoringPages.State;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,6 +63,8 @@ final class HttpServerTest {
                         folder.resolve("tokens"),
                         Map.of("api", new Caller("test", Role.ADMIN)),
                         InstantSource.system()),
+                null,
+                Tenants.none(),
                 new AuditLog("one", InstantSource.system()),
                 Runnable::run)));
         server = open("");

@@ -29,11 +29,11 @@ final class JsonTest {
             @Nullable List<Part> parts) {}
 
     private static Sample read(String json) {
-        return Json.readStrictly(json.getBytes(StandardCharsets.UTF_8), Sample.class);
+        return Json.readStrictly(json.getBytes(StandardCharsets.UTF_8), Sample.class, Scope.CLUSTER);
     }
 
     private static Values values(String json) {
-        return Json.readStrictly(json.getBytes(StandardCharsets.UTF_8), Values.class);
+        return Json.readStrictly(json.getBytes(StandardCharsets.UTF_8), Values.class, Scope.CLUSTER);
     }
 
     @Test
@@ -132,7 +132,7 @@ final class JsonTest {
     void namesTheValueThatIsNoUnicode(String value) {
         byte[] texts = ("{\"texts\":[\"a\"," + value + "]}").getBytes(StandardCharsets.ISO_8859_1);
 
-        assertThatThrownBy(() -> Json.readStrictly(texts, Values.class))
+        assertThatThrownBy(() -> Json.readStrictly(texts, Values.class, Scope.CLUSTER))
                 .isInstanceOf(ApiException.class)
                 .hasMessageMatching("body: not valid Unicode at path \\$\\.texts\\[1] .*");
     }

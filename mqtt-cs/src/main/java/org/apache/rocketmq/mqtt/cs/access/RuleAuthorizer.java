@@ -145,7 +145,7 @@ public final class RuleAuthorizer implements Authorizer {
     public synchronized void useStored(String text) {
         use(Tenant.DEFAULT, sourcesWith(Tenant.DEFAULT, RuleFile.parse(STORED, text, false), isNew));
         logWarnings(listing());
-        logWarnings(storedListing());
+        logWarnings(storedListing(Tenant.DEFAULT));
     }
 
     /** Uses all rows of {@link AccessStore#RULES}, and parses those that have changed. Throws like {@link #useStored}. */
@@ -267,10 +267,6 @@ public final class RuleAuthorizer implements Authorizer {
     /** The rules of the file that are in use, and the warnings about them. Without a file, the source is empty. */
     public RuleListing listing() {
         return of(Tenant.DEFAULT).file().listing();
-    }
-
-    public RuleListing storedListing() {
-        return storedListing(Tenant.DEFAULT);
     }
 
     public RuleListing storedListing(Tenant tenant) {

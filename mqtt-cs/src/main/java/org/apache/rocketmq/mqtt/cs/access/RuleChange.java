@@ -24,20 +24,12 @@ import org.apache.rocketmq.mqtt.cs.access.Rule.Actions;
  * Finds the rights that clients would lose by other rules. A right is lost where an old rule that allows meets a new one
  * that denies, so it tries samples of what such pairs have in common. Immutable; not for event loops.
  */
-public final class RuleChange {
+public record RuleChange(RuleSources before, RuleSources after) {
 
     /** Stands for the decision without a rule. */
     private static final Rule REST = RuleParser.parse(0, List.of("deny", "both"));
 
     private static final TopicFilter ALL = new TopicFilter("#");
-
-    private final RuleSources before;
-    private final RuleSources after;
-
-    RuleChange(RuleSources before, RuleSources after) {
-        this.before = before;
-        this.after = after;
-    }
 
     public List<String> warnings() {
         return Stream.of(after.stored(), after.file())

@@ -63,11 +63,6 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
         }
     }
 
-    /** Without the metadata. */
-    public FileAuthenticator(Host host, Settings settings, boolean last, Scheduler scheduler, Meters meters) {
-        this(host, settings, StoredUsers.none(), last, scheduler, meters);
-    }
-
     /**
      * @param last whether no other authenticator follows. Then an unknown user takes as long as a wrong password, so that
      *     a client cannot find out which users exist.

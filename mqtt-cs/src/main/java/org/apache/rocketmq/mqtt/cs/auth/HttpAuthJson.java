@@ -7,14 +7,13 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Abstained;
@@ -42,7 +41,7 @@ final class HttpAuthJson {
         request.addProperty("username", credentials.username());
         Payload password = credentials.password();
         if (password != null) {
-            String text = text(password);
+            String text = PlainText.ofUtf8(password.bytes()); // MQTT allows any bytes
             request.addProperty("password", text);
             request.addProperty(
                     "passwordBase64", text == null ? Base64.getEncoder().encodeToString(password.bytes()) : null);
@@ -61,18 +60,6 @@ final class HttpAuthJson {
         return certificate == null
                 ? null
                 : certificate.getSubjectX500Principal().getName();
-    }
-
-    /** Returns null if the password is not valid UTF-8: MQTT allows any bytes. */
-    private static @Nullable String text(Payload password) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(password.bytes()))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            return null;
-        }
     }
 
     /** @throws GatewayException RETRY if the response is not valid */

@@ -98,8 +98,7 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
     private CompletionStage<Verdict> ask(Credentials credentials) {
         if (!permits.tryAcquire()) {
             full.increment();
-            return CompletableFuture.failedStage(
-                    new GatewayException(Category.RETRY, "too many requests to httpAuthUrl are pending"));
+            return Stages.failed(Category.RETRY, "too many requests to httpAuthUrl are pending");
         }
         long beganAt = host.nanos();
         return Stages.invoke(() -> client.send(request(credentials)))

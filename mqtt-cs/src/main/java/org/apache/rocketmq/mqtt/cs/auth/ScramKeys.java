@@ -17,7 +17,8 @@ import org.apache.rocketmq.mqtt.cs.Hmac;
 /**
  * The keys that a server stores for SCRAM-SHA-256 instead of the password (RFC 5802 section 3). Immutable.
  */
-final class ScramKeys {
+@SuppressWarnings("ArrayRecordComponent")
+record ScramKeys(int iterations, byte[] salt, byte[] storedKey, byte[] serverKey) {
 
     static final int KEY_LENGTH = 32;
 
@@ -30,18 +31,6 @@ final class ScramKeys {
     /** Keys with the usual parameters that belong to no password. */
     static final ScramKeys EMPTY =
             new ScramKeys(ITERATIONS, new byte[SALT_LENGTH], new byte[KEY_LENGTH], new byte[KEY_LENGTH]);
-
-    private final int iterations;
-    private final byte[] salt;
-    private final byte[] storedKey;
-    private final byte[] serverKey;
-
-    ScramKeys(int iterations, byte[] salt, byte[] storedKey, byte[] serverKey) {
-        this.iterations = iterations;
-        this.salt = salt;
-        this.storedKey = storedKey;
-        this.serverKey = serverKey;
-    }
 
     /** Derives keys with a random salt. Takes milliseconds. */
     static ScramKeys of(Host host, byte[] password) {

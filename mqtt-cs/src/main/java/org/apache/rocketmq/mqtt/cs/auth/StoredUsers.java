@@ -14,7 +14,6 @@ import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
-import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.StoredUser;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.SharedLookups;
@@ -57,17 +56,8 @@ public final class StoredUsers implements AccessFeed.Follower {
         return users;
     }
 
-    /** Without tenants. */
-    public static StoredUsers of(AccessFeed feed, Consumer<Predicate<String>> onChange) {
-        return of(feed, Tenants.none(), onChange);
-    }
-
     Tenants tenants() {
         return tenants;
-    }
-
-    static StoredUsers none() {
-        return of(new MemoryAccessStore().newFeed(), names -> {});
     }
 
     /** Whether a login needs no query, because only files have users. */
@@ -87,8 +77,7 @@ public final class StoredUsers implements AccessFeed.Follower {
         }
         return lookups.waitingKeys() < MAX_WAITING
                 ? lookups.find(name)
-                : CompletableFuture.failedStage(
-                        new GatewayException(Category.RETRY, MAX_WAITING + " users wait for the metadata"));
+                : Stages.failed(Category.RETRY, MAX_WAITING + " users wait for the metadata");
     }
 
     private CompletionStage<List<Optional<String>>> query(List<String> names) {

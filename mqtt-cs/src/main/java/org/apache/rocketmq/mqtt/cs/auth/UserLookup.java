@@ -10,7 +10,6 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.LoginCheck.Standing;
 import org.apache.rocketmq.mqtt.common.internal.access.StoredUser;
-import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
@@ -28,7 +27,6 @@ final class UserLookup {
 
     private final Supplier<Users> file;
     private final StoredUsers stored;
-    private final Tenants tenants;
     private final LogThrottle overridden;
 
     /** A user with the verdict for its password. */
@@ -41,7 +39,7 @@ final class UserLookup {
     UserLookup(Host host, Supplier<Users> file, StoredUsers stored) {
         this.file = file;
         this.stored = stored;
-        this.tenants = stored.tenants();
+
         this.overridden = new LogThrottle(host::nanos);
     }
 
@@ -59,7 +57,7 @@ final class UserLookup {
         if (!entrance.isDefault()) {
             found = ofTenant(entrance, name).thenCombine(found, better);
         }
-        Tenant prefix = tenants.ofPrefix(name);
+        Tenant prefix = stored.tenants().ofPrefix(name);
         return prefix == null ? found : found.thenCombine(ofTenant(prefix, afterPrefix(name)), better);
     }
 
@@ -70,7 +68,7 @@ final class UserLookup {
 
     /** The same for both ways to name a user of a tenant, whether it exists or not. */
     String qualify(Tenant entrance, String name) {
-        Tenant prefix = tenants.ofPrefix(name);
+        Tenant prefix = stored.tenants().ofPrefix(name);
         return prefix == null ? entrance.qualify(name) : prefix.qualify(afterPrefix(name));
     }
 
@@ -85,7 +83,7 @@ final class UserLookup {
 
     private CompletionStage<Optional<Found>> ofCommonList(String name) {
         return row(name).thenApply(row -> {
-            Tenant tenant = tenants.assignments().tenantOfUser(name);
+            Tenant tenant = stored.tenants().assignments().tenantOfUser(name);
             return tenant == null ? Optional.empty() : common(name, row).map(entry -> new Found(tenant, name, entry));
         });
     }
@@ -119,7 +117,7 @@ final class UserLookup {
         Tenant tenant = person.tenant();
         String name = person.local().user();
         CompletionStage<Standing> inCommonList = stored.find(name).thenApply(row -> {
-            if (!tenant.equals(tenants.assignments().tenantOfUser(name))) {
+            if (!tenant.equals(stored.tenants().assignments().tenantOfUser(name))) {
                 return Standing.REMOVED;
             }
             // A file ends no login: that of the gateway which accepted the client may differ from this one.

@@ -26,15 +26,12 @@ import org.slf4j.LoggerFactory;
  * resumed TLS session does not check again whether it has expired. The certificate must contain exactly one name of the
  * configured kind, because with several the client could choose one. The connection ends when the certificate expires.
  * Thread-safe.
+ *
+ * @param tenantPart of the subject that names the tenant, such as {@code OU}; empty: none
  */
-public final class X509Authenticator implements Authenticator {
+public record X509Authenticator(Name name, As as, String tenantPart, InstantSource clock) implements Authenticator {
 
     private static final Logger LOG = LoggerFactory.getLogger(X509Authenticator.class);
-
-    private final Name name;
-    private final As as;
-    private final String tenantPart;
-    private final InstantSource clock;
 
     /** The kind of name to use, with its number among the subject alternative names (RFC 5280 section 4.2.1.6). */
     public enum Name {
@@ -57,18 +54,6 @@ public final class X509Authenticator implements Authenticator {
         USER,
         /** As user name and as the only allowed client identifier. */
         CLIENT
-    }
-
-    public X509Authenticator(Name name, As as, InstantSource clock) {
-        this(name, as, "", clock);
-    }
-
-    /** @param tenantPart of the subject that names the tenant, such as {@code OU}; empty: none */
-    public X509Authenticator(Name name, As as, String tenantPart, InstantSource clock) {
-        this.tenantPart = tenantPart;
-        this.name = name;
-        this.as = as;
-        this.clock = clock;
     }
 
     @Override

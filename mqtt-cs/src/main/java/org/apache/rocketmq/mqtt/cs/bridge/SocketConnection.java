@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.apache.rocketmq.mqtt.common.http.Urls;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.state.Bridge;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -241,8 +241,7 @@ final class SocketConnection implements RemoteClient.Connection {
         }
 
         private void fail(Throwable fault) {
-            boolean isOfTls = Stream.iterate(fault, Objects::nonNull, Throwable::getCause)
-                    .anyMatch(SSLException.class::isInstance);
+            boolean isOfTls = Stages.causesOf(fault).anyMatch(SSLException.class::isInstance);
             mayLackVersion &= !isOfTls;
             fail((isOfTls ? "TLS: " : "")
                     + LogText.of(SYSTEM_CALL

@@ -124,7 +124,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         expected.dropLate();
         changeRemote(remote::askSilent);
         askForReports();
-        dispatcher.checkMemory();
+        dispatcher.dispatchWaiting(); // other groups may have released memory
         rules.eachSecond();
         status = status.next(
                 dispatcher.members(),

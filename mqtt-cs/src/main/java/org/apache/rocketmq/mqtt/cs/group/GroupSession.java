@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget.Use;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
@@ -210,8 +210,7 @@ abstract class GroupSession extends ClientlessSession implements Outlet {
     /** Stores changes. Completes on the event loop; fails if the session ends before. */
     CompletionStage<Void> write(List<SessionChange> changes) {
         if (!isOpen()) {
-            return CompletableFuture.failedStage(
-                    new GatewayException(Category.REFUSED, "the group's session has ended"));
+            return Stages.failed(Category.REFUSED, "the group's session has ended");
         }
         changes.forEach(writer()::add);
         return writer().flush();

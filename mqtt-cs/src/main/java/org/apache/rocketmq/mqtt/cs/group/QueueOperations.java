@@ -2,12 +2,10 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.queue.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
@@ -28,8 +26,7 @@ public record QueueOperations(SharedGroups groups, GroupServices loop) implement
 
     private CompletionStage<Optional<NamedQueues.Status>> ask(String name, QueueRequest request) {
         if (!loop.formats().hasNamedQueues()) {
-            return CompletableFuture.failedStage(
-                    new GatewayException(Category.REFUSED, "queues are " + Formats.NOT_YET));
+            return Stages.failed(Category.REFUSED, "queues are " + Formats.NOT_YET);
         }
         return Stages.start(
                 () -> {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueuePolicy;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -22,8 +23,7 @@ public interface QueueProtocol {
 
         @Override
         public CompletionStage<List<Message>> route(DeadLetter letter) {
-            return CompletableFuture.failedStage(
-                    new GatewayException(GatewayException.Category.REFUSED, "this gateway has no exchanges"));
+            return Stages.failed(GatewayException.Category.REFUSED, "this gateway has no exchanges");
         }
     };
 

@@ -214,9 +214,6 @@ public sealed interface LinkFrame {
      * @param tenant of the front's listener
      */
     record Source(int port, String address, Payload certificate, String serverName, Tenant tenant) {
-        public Source(int port, String address, Payload certificate) {
-            this(port, address, certificate, "", Tenant.DEFAULT);
-        }
 
         public static Source of(int port, ConnectionOrigin origin) {
             X509Certificate shown = origin.certificate();
@@ -245,7 +242,7 @@ public sealed interface LinkFrame {
         }
 
         private static Source read(ByteBuf in) {
-            return new Source(in.readInt(), readPayload(in).utf8(), readPayload(in));
+            return new Source(in.readInt(), readPayload(in).utf8(), readPayload(in), "", Tenant.DEFAULT);
         }
 
         private void write(ByteBuf out) {

@@ -4,10 +4,9 @@ package org.apache.rocketmq.mqtt.cs.peer;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Peers.Handler;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.peer.PeerMeters.Rejection;
@@ -126,8 +125,7 @@ final class PeerServerHandler extends PeerHandler {
         PortCall.call(
                 channel,
                 () -> handler == null
-                        ? CompletableFuture.failedStage(new GatewayException(
-                                Category.RETRY, "it is starting, or has no service " + request.service()))
+                        ? Stages.failed(Category.RETRY, "it is starting, or has no service " + request.service())
                         : handler.answer(caller, request.payload()),
                 answer -> answer(request, weight, answer.size() <= PeerFrame.MAX_BYTES, answer),
                 fault -> answer(request, weight, false, errorOf(fault)));

@@ -3,15 +3,13 @@ package org.apache.rocketmq.mqtt.cs.peer;
 
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.host.FairShares;
 
 /**
  * The incoming connections: those that have not completed the handshake, and one from each gateway. If too many are
@@ -36,12 +34,8 @@ public final class PendingPeers {
     public void add(Channel channel) {
         pending.add(channel);
         if (pending.size() > MAX_PENDING) {
-            Map<String, List<Channel>> byAddress = pending.stream()
-                    .collect(Collectors.groupingBy(PendingPeers::addressOf, LinkedHashMap::new, Collectors.toList()));
-            Channel closed = byAddress.values().stream()
-                    .max(Comparator.comparingInt(List::size))
-                    .orElseThrow()
-                    .get(0);
+            Channel closed =
+                    FairShares.largest(pending, PendingPeers::addressOf).get(0);
             pending.remove(closed);
             onCrowded.accept(addressOf(closed));
             closed.close();

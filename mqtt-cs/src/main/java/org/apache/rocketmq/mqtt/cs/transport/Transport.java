@@ -31,23 +31,7 @@ import org.jspecify.annotations.Nullable;
  * {@link org.apache.rocketmq.mqtt.cs.codec.Fault} event; the last handler of the pipeline then closes the connection.
  * Immutable.
  */
-public final class Transport {
-
-    private final Listener listener;
-    private final @Nullable TlsContext tls;
-    private final int maxPacketSize;
-    private final Meters meters;
-
-    Transport(Listener listener, @Nullable TlsContext tls, int maxPacketSize, Meters meters) {
-        this.listener = listener;
-        this.tls = tls;
-        this.maxPacketSize = maxPacketSize;
-        this.meters = meters;
-    }
-
-    Listener listener() {
-        return listener;
-    }
+public record Transport(Listener listener, @Nullable TlsContext tls, int maxPacketSize, Meters meters) {
 
     QuicListener newQuicListener(Host host, Network network, ServerBootstrap clients) {
         return new QuicListener(host, network, meters, Objects.requireNonNull(tls)::quic, clients);

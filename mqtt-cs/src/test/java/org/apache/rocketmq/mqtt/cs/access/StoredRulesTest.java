@@ -65,7 +65,7 @@ final class StoredRulesTest {
         RuleAuthorizer rules = stored(otherwise, isNew, text);
 
         assertThat(mayPublish(rules, PUMP)).isEqualTo(allows);
-        assertThat(rules.storedListing().warnings()).hasSize(warnings);
+        assertThat(rules.storedListing(Tenant.DEFAULT).warnings()).hasSize(warnings);
         assertThat(rules.allowsOtherwise(new Tenant("acme"))).isTrue();
     }
 

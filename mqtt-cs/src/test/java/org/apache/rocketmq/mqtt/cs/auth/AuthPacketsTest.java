@@ -20,6 +20,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
@@ -78,6 +80,7 @@ final class AuthPacketsTest {
                         new FileAuthenticator(
                                 Host.system(),
                                 new FileAuthenticator.Settings(users, 1, ""),
+                                StoredUsers.of(new MemoryAccessStore().newFeed(), Tenants.none(), changed -> {}),
                                 true,
                                 rounds,
                                 fakes.meters),

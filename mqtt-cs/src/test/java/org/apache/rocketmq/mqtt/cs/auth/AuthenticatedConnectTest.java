@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -65,6 +67,7 @@ final class AuthenticatedConnectTest {
                         new FileAuthenticator(
                                 Host.system(),
                                 new FileAuthenticator.Settings(users, 1, ""),
+                                StoredUsers.of(new MemoryAccessStore().newFeed(), Tenants.none(), changed -> {}),
                                 false,
                                 rounds,
                                 fakes.meters),

@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.LoginCheck;
 import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.StoredUser;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -89,7 +90,7 @@ final class FileAuthenticatorTest {
         FileAuthenticator made = new FileAuthenticator(
                 new ClockedHost(nanos::get),
                 new FileAuthenticator.Settings(file, 1, ""),
-                StoredUsers.of(store.newFeed(), changes::add),
+                StoredUsers.of(store.newFeed(), Tenants.none(), changes::add),
                 last,
                 rounds,
                 meters);

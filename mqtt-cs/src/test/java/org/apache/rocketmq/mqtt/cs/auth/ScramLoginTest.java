@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Continue;
@@ -55,6 +56,7 @@ final class ScramLoginTest {
                         new FileAuthenticator(
                                 Host.system(),
                                 new FileAuthenticator.Settings(file, 1, ""),
+                                StoredUsers.of(new MemoryAccessStore().newFeed(), Tenants.none(), changed -> {}),
                                 true,
                                 new ManualScheduler(),
                                 meters),
@@ -127,7 +129,7 @@ final class ScramLoginTest {
         assertThat(store.write(AccessStore.USERS, List.of(new AccessStore.Edit(user, hash))))
                 .isCompletedWithValue(true);
         FileAuthenticator.Settings settings = new FileAuthenticator.Settings(folder.resolve("users"), 1, "");
-        StoredUsers stored = StoredUsers.of(store.newFeed(), names -> {});
+        StoredUsers stored = StoredUsers.of(store.newFeed(), Tenants.none(), names -> {});
         try (FileAuthenticator users =
                 new FileAuthenticator(Host.system(), settings, stored, true, new ManualScheduler(), meters)) {
             Supplier<Exchange> exchanges =
@@ -168,8 +170,13 @@ final class ScramLoginTest {
 
     private String saltOfUnknownUser(String clusterSecret) {
         FileAuthenticator.Settings settings = new FileAuthenticator.Settings(folder.resolve("users"), 1, clusterSecret);
-        try (FileAuthenticator users =
-                new FileAuthenticator(Host.system(), settings, true, new ManualScheduler(), meters)) {
+        try (FileAuthenticator users = new FileAuthenticator(
+                Host.system(),
+                settings,
+                StoredUsers.of(new MemoryAccessStore().newFeed(), Tenants.none(), changed -> {}),
+                true,
+                new ManualScheduler(),
+                meters)) {
             Exchange exchange = Objects.requireNonNull(users.begin("SCRAM-SHA-256", by("c", null, null)));
             return ScramClient.attribute(challenge(exchange, "unknown"), 2);
         }
@@ -180,6 +187,7 @@ final class ScramLoginTest {
         try (FileAuthenticator users = new FileAuthenticator(
                 Host.system(),
                 new FileAuthenticator.Settings(folder.resolve("users"), 1, ""),
+                StoredUsers.of(new MemoryAccessStore().newFeed(), Tenants.none(), changed -> {}),
                 true,
                 new ManualScheduler(),
                 meters)) {

@@ -34,18 +34,18 @@ final class X509AuthenticatorTest {
     private Verdict commonName(String subject, As as) {
         when(certificate.getSubjectX500Principal()).thenReturn(new X500Principal(subject));
         when(certificate.getNotAfter()).thenReturn(Date.from(END));
-        return verdict(new X509Authenticator(Name.CN, as, Host.system()), by("c", certificate));
+        return verdict(new X509Authenticator(Name.CN, as, "", Host.system()), by("c", certificate));
     }
 
     private Verdict alternative(Name name, List<List<?>> names) throws CertificateParsingException {
         when(certificate.getSubjectAlternativeNames()).thenReturn(names);
         when(certificate.getNotAfter()).thenReturn(Date.from(END));
-        return verdict(new X509Authenticator(name, As.USER, Host.system()), by("c", certificate));
+        return verdict(new X509Authenticator(name, As.USER, "", Host.system()), by("c", certificate));
     }
 
     @Test
     void abstainsWithoutACertificate() {
-        assertThat(verdict(new X509Authenticator(Name.CN, As.USER, Host.system()), by("c", "u", "p")))
+        assertThat(verdict(new X509Authenticator(Name.CN, As.USER, "", Host.system()), by("c", "u", "p")))
                 .isEqualTo(ABSTAINED);
     }
 
@@ -66,9 +66,9 @@ final class X509AuthenticatorTest {
         when(certificate.getSubjectX500Principal()).thenReturn(new X500Principal("CN=device-1"));
         when(certificate.getNotAfter()).thenReturn(Date.from(END));
 
-        assertThat(verdict(new X509Authenticator(Name.CN, As.USER, () -> END.plusSeconds(1)), by("c", certificate)))
+        assertThat(verdict(new X509Authenticator(Name.CN, As.USER, "", () -> END.plusSeconds(1)), by("c", certificate)))
                 .isEqualTo(NOT_AUTHORIZED);
-        assertThat(verdict(new X509Authenticator(Name.CN, As.USER, () -> END), by("c", certificate)))
+        assertThat(verdict(new X509Authenticator(Name.CN, As.USER, "", () -> END), by("c", certificate)))
                 .isEqualTo(new Accepted("device-1", null, END));
     }
 
@@ -116,7 +116,7 @@ final class X509AuthenticatorTest {
         when(certificate.getSubjectAlternativeNames()).thenReturn(null);
         when(certificate.getNotAfter()).thenReturn(Date.from(END));
 
-        assertThat(verdict(new X509Authenticator(Name.DNS, As.USER, Host.system()), by("c", certificate)))
+        assertThat(verdict(new X509Authenticator(Name.DNS, As.USER, "", Host.system()), by("c", certificate)))
                 .isEqualTo(NOT_AUTHORIZED);
     }
 
@@ -125,7 +125,7 @@ final class X509AuthenticatorTest {
         when(certificate.getSubjectAlternativeNames()).thenThrow(new CertificateParsingException("bad"));
         when(certificate.getNotAfter()).thenReturn(Date.from(END));
 
-        assertThat(verdict(new X509Authenticator(Name.DNS, As.USER, Host.system()), by("c", certificate)))
+        assertThat(verdict(new X509Authenticator(Name.DNS, As.USER, "", Host.system()), by("c", certificate)))
                 .isEqualTo(NOT_AUTHORIZED);
     }
 }

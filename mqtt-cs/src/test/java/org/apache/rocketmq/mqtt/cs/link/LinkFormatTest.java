@@ -36,7 +36,7 @@ final class LinkFormatTest {
     private final CountingMeters meters = new CountingMeters();
 
     static Stream<Arguments> frames() {
-        LinkFrame.Source source = new LinkFrame.Source(1883, "::1", Payload.ofUtf8("C"));
+        LinkFrame.Source source = new LinkFrame.Source(1883, "::1", Payload.ofUtf8("C"), "", Tenant.DEFAULT);
         return Stream.of(
                 Arguments.of(new LinkFrame.Hello(1, Payload.ofUtf8("N")), "01 00000001 000000014e"),
                 Arguments.of(new LinkFrame.Proof(Payload.ofUtf8("P")), "02 0000000150"),

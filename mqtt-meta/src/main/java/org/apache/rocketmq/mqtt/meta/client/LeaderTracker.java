@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -61,7 +62,7 @@ final class LeaderTracker implements AutoCloseable {
         Search search;
         synchronized (this) {
             if (closed) {
-                return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "closed"));
+                return Stages.failed(Category.RETRY, "closed");
             }
             if (leader != null && !leader.equals(doubted)) {
                 return CompletableFuture.completedStage(leader);

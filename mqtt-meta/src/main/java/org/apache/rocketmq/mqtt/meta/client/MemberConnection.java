@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -26,7 +25,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.member.RaftMembers;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +99,7 @@ final class MemberConnection implements MemberLink {
             RaftGroupId id, Lane lane, RaftClientRequest.Type type, Message message) {
         Connection connection = connection(lane);
         if (connection == null) {
-            return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "closed"));
+            return Stages.failed(Category.RETRY, "closed");
         }
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setClientId(clientId)

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.meta.member;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,7 +17,9 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
@@ -114,7 +115,7 @@ public final class MembershipAdmin {
             throw refusal(address + ": is a member already");
         }
         awaitNewMember(found, address);
-        return change(found, with(found.view().members(), address));
+        return change(found, Ordered.with(found.view().members(), address));
     }
 
     /** Gives all gateways time to learn a new member. Call this before another member may stop. */
@@ -175,7 +176,7 @@ public final class MembershipAdmin {
         checkMember(found, old);
         if (members.size() > 2 && !members.contains(next)) {
             awaitNewMember(found, next);
-            return change(found, with(without(members, old), next));
+            return change(found, Ordered.with(without(members, old), next));
         }
         if (!members.contains(next)) { // one change must not replace half of the members
             add(next);
@@ -254,14 +255,10 @@ public final class MembershipAdmin {
     }
 
     private static boolean isTransient(@Nullable Throwable fault) {
-        for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
-            if (cause instanceof NotLeaderException
-                    || cause instanceof LeaderNotReadyException
-                    || cause instanceof ReconfigurationInProgressException) {
-                return true;
-            }
-        }
-        return false;
+        return Stages.causesOf(fault)
+                .anyMatch(cause -> cause instanceof NotLeaderException
+                        || cause instanceof LeaderNotReadyException
+                        || cause instanceof ReconfigurationInProgressException);
     }
 
     private boolean answers(String address) {
@@ -300,12 +297,6 @@ public final class MembershipAdmin {
 
     private long deadline() {
         return host.nanos() + patience.toNanos();
-    }
-
-    private static List<String> with(List<String> members, String address) {
-        List<String> changed = new ArrayList<>(members);
-        changed.add(address);
-        return changed;
     }
 
     private static List<String> without(List<String> members, String address) {

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +37,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.HostName;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -220,17 +220,9 @@ public final class MetaMember implements AutoCloseable {
         } else if (replica.leadsForMillis() >= 0) {
             times.observe(replica.clockMillis());
         } else {
-            boolean hasCaughtUp = hasCaughtUp(); // first, so that the time is not that of an earlier entry
+            // First, so that the time is not that of an earlier entry.
+boolean hasCaughtUp = running().filter(MemberHealth::hasCaughtUp).isPresent();
             machine.stateMillis().ifPresentOrElse(millis -> times.follow(millis, hasCaughtUp), times::pause);
-        }
-    }
-
-    private boolean hasCaughtUp() {
-        try {
-            return MemberHealth.hasCaughtUp(division());
-        } catch (IOException e) {
-            LOG.debug("no leader", e);
-            return false;
         }
     }
 
@@ -317,13 +309,12 @@ public final class MetaMember implements AutoCloseable {
         if (!settings.isOfNode() || !isReady()) {
             return Optional.empty();
         }
-        List<String> missing = new ArrayList<>(settings.members());
-        try {
-            missing.removeAll(RaftMembers.everyName(division().getRaftConf()));
-        } catch (IOException e) {
-            LOG.debug("no members", e);
-            return Optional.empty();
-        }
+        List<String> voters = running()
+                .map(division -> RaftMembers.everyName(division.getRaftConf()))
+                .orElse(settings.members());
+        List<String> missing = settings.members().stream()
+                .filter(node -> !voters.contains(node))
+                .toList();
         return missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of("clusterNodes lists " + String.join(",", missing) + " without a vote in the metadata: "
@@ -336,21 +327,11 @@ public final class MetaMember implements AutoCloseable {
     }
 
     public boolean knowsLeader() {
-        try {
-            return division().getInfo().getLeaderId() != null;
-        } catch (IOException e) {
-            LOG.debug("no leader", e);
-            return false;
-        }
+        return running().map(division -> division.getInfo().getLeaderId()).isPresent();
     }
 
     public boolean isLeader() {
-        try {
-            return division().getInfo().isLeader();
-        } catch (IOException e) {
-            LOG.debug("no leader", e);
-            return false;
-        }
+        return running().filter(division -> division.getInfo().isLeader()).isPresent();
     }
 
     /** A status line for operators. */
@@ -380,10 +361,20 @@ public final class MetaMember implements AutoCloseable {
         return server.getDivision(known);
     }
 
+    /** Returns the division, or nothing while this member has no group or does not run. */
+    private Optional<RaftServer.Division> running() {
+        try {
+            return Optional.of(division());
+        } catch (IOException e) {
+            LOG.debug("no division", e);
+            return Optional.empty();
+        }
+    }
+
     /** Appends an entry to the log if this member leads. Fails with category RETRY if the result is unknown. */
     public CompletionStage<Reply> submit(byte[] entry) {
         if (disk.isExhausted()) {
-            return CompletableFuture.failedStage(new GatewayException(Category.RETRY, Result.DISK_FULL.why()));
+            return Stages.failed(Category.RETRY, Result.DISK_FULL.why());
         }
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setClientId(callerId)
@@ -437,15 +428,12 @@ public final class MetaMember implements AutoCloseable {
 
     /** The followers that have answered recently; empty if this member does not lead. */
     private List<RaftPeerId> followers() {
-        try {
-            return division().getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
-                    .filter(follower -> follower.getLastRpcElapsedTimeMs() < TRANSFER_MILLIS)
-                    .map(follower -> RaftPeerId.valueOf(follower.getId().getId()))
-                    .toList();
-        } catch (IOException e) {
-            LOG.debug("no followers", e);
-            return List.of();
-        }
+        return running().stream()
+                .flatMap(division ->
+                        division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream())
+                .filter(follower -> follower.getLastRpcElapsedTimeMs() < TRANSFER_MILLIS)
+                .map(follower -> RaftPeerId.valueOf(follower.getId().getId()))
+                .toList();
     }
 
     /** A member with a full disk, or other tables than the majority, can win an election at any time, because only its log counts. */

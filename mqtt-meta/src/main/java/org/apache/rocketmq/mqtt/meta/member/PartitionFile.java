@@ -100,7 +100,7 @@ record PartitionFile(RaftGroupId id, List<String> first, List<String> configured
         return format == null ? DataFormat.PLAIN : DataFormat.checked(Integer.parseInt(format));
     }
 
-    private static Properties read(Path file) throws IOException {
+    static Properties read(Path file) throws IOException {
         Properties values = new Properties();
         try (BufferedReader reader = Files.newBufferedReader(file)) {
             values.load(reader);

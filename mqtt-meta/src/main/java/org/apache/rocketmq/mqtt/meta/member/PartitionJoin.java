@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.meta.member;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +42,7 @@ final class PartitionJoin implements Runnable {
 
     private final Host host;
     private final MetaSettings settings;
-    private final Path directory;
+
     private final String self;
     private final PartitionFinder finder;
     private final PartitionAdminClient partitionAdmin;
@@ -68,7 +67,7 @@ final class PartitionJoin implements Runnable {
             Host host) {
         this.host = host;
         this.settings = settings;
-        this.directory = settings.directory();
+
         this.self = settings.self();
         this.finder = finder;
         this.partitionAdmin = partitionAdmin;
@@ -92,7 +91,7 @@ final class PartitionJoin implements Runnable {
             if (joining != null) {
                 obstacle = () -> describe(division, joining);
                 repeat(() -> enter(division, joining) ? Optional.of(true) : Optional.empty());
-                JoinFile.delete(directory);
+                JoinFile.delete(settings.directory());
                 LOG.info("member={} has all metadata and votes", self);
             }
             obstacle = null;
@@ -185,7 +184,7 @@ final class PartitionJoin implements Runnable {
 
     private void save(JoinFile changed) throws IOException {
         checkOpen();
-        changed.save(directory);
+        changed.save(settings.directory());
         file = changed;
     }
 

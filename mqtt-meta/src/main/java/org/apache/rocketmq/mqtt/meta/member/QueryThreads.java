@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.meta.state.WildcardSearch;
  * Owns the threads that answer queries. A search that needs more than one short step continues on a separate thread, in
  * rotation with other such searches, so that ordinary queries never wait for it. Safe for any thread.
  */
-final class QueryThreads implements AutoCloseable {
+record QueryThreads(ExecutorService readers, ExecutorService searcher) implements AutoCloseable {
 
     /** For each of the two pools. Further queries fail with category RETRY. */
     private static final int MAX_WAITING = 10_000;
@@ -26,17 +26,9 @@ final class QueryThreads implements AutoCloseable {
     /** Long enough for most searches to end: with short steps, all of a burst would be answered last. */
     private static final int LATER_STEP = 50_000;
 
-    private final ExecutorService readers;
-    private final ExecutorService searcher;
-
     QueryThreads(Host host) {
 
         this(host.newPool("mqtt-meta-reader", 2, MAX_WAITING), host.newPool("mqtt-meta-search", 1, MAX_WAITING));
-    }
-
-    QueryThreads(ExecutorService readers, ExecutorService searcher) {
-        this.readers = readers;
-        this.searcher = searcher;
     }
 
     CompletableFuture<Answer> answer(Supplier<Answer> query) {

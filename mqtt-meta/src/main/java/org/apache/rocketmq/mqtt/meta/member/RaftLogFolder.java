@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -26,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The folder in which the Raft library stores the log of a partition. Changed only while no server runs. */
-final class RaftLogFolder {
+record RaftLogFolder(Path root) {
 
     /** A backup adds this file with its term, so that a member knows that it was restored. */
     static final String BACKUP_TERM = "backup-term";
@@ -37,12 +36,6 @@ final class RaftLogFolder {
     private static final String FIXED_ID = "6d717474-6d65-4a61-8000-000000000001";
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftLogFolder.class);
-
-    private final Path root;
-
-    private RaftLogFolder(Path root) {
-        this.root = root;
-    }
 
     /**
      * @param directory folder of the member
@@ -208,11 +201,8 @@ final class RaftLogFolder {
     }
 
     long term() throws IOException {
-        Properties values = new Properties();
-        try (InputStream in = Files.newInputStream(root.resolve("current/raft-meta"))) {
-            values.load(in);
-        }
-        return Long.parseLong(values.getProperty("term", "0"));
+        return Long.parseLong(
+                PartitionFile.read(root.resolve("current/raft-meta")).getProperty("term", "0"));
     }
 
     /** The last index of the log and of the snapshots. A snapshot from a leader can be ahead of the log. */

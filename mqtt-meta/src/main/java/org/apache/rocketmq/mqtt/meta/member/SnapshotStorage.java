@@ -116,7 +116,7 @@ final class SnapshotStorage implements StateMachineStorage {
     boolean isDue(long appliedIndex, long clockMillis) {
         Snapshot last = latest;
         long entries = appliedIndex - latestIndex();
-        boolean hasGrown = last == null || logBytes >= last.bytes() || entries >= MAX_FACTOR * minEntries;
+        boolean hasGrown = last == null || logBytes >= last.bytes || entries >= MAX_FACTOR * minEntries;
         return isAwaited
                 || ((entries >= minEntries || logBytes >= LARGE_LOG_BYTES)
                         && (hasGrown || clockMillis - takenAtMillis >= RARE_MILLIS));
@@ -295,10 +295,6 @@ final class SnapshotStorage implements StateMachineStorage {
         /** Stays true for a while after the end, because the other member then asks for the entries that follow. */
         boolean isBeingSent() {
             return host.nanos() - readNanos < TimeUnit.SECONDS.toNanos(CHUNK_SECONDS);
-        }
-
-        long bytes() {
-            return bytes;
         }
     }
 }

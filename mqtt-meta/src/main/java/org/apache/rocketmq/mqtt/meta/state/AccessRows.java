@@ -72,7 +72,11 @@ final class AccessRows {
         for (Edit edit : command.edits()) {
             Row old = get(transaction, kind, edit.name());
             if (edit.changes(old)) {
-                set(transaction, key(kind, edit.name()), edit.value(), revision);
+                String value = edit.value();
+                transaction.set(
+                        Table.MIXED,
+                        key(kind, edit.name()),
+                        value == null ? null : VALUE.encode(new Value(revision, value)));
                 (old == null ? write.added() : write.changed()).add(edit.name());
             }
         }
@@ -92,14 +96,6 @@ final class AccessRows {
     static @Nullable Row get(StateTransaction transaction, String kind, String name) {
         byte[] stored = transaction.get(Table.MIXED, key(kind, name));
         return stored == null ? null : row(name, stored);
-    }
-
-    private static void set(StateTransaction transaction, byte[] key, @Nullable String value, long revision) {
-        if (value == null) {
-            transaction.delete(Table.MIXED, key);
-        } else {
-            transaction.put(Table.MIXED, key, VALUE.encode(new Value(revision, value)));
-        }
     }
 
     static Answer find(TableStore store, Query.FindAccess query) {

@@ -52,11 +52,10 @@ record CountedThings(StateTransaction transaction, QuotaRows quotas, ClaimRows c
         }
         SortedMap<byte[], ClaimRow> rows = transaction.rows(Table.CLAIMS, from, Table.NONE, ROWS_PER_ENTRY);
         rows.forEach((client, row) -> count(Keys.text(client), row.user(), row.isConnected(), !row.clean()));
-        if (rows.size() < ROWS_PER_ENTRY) {
-            transaction.delete(Table.MIXED, QuotaKeys.UNCOUNTED_CLAIMS);
-        } else {
-            transaction.put(Table.MIXED, QuotaKeys.UNCOUNTED_CLAIMS, Keys.after(rows.lastKey()));
-        }
+        transaction.set(
+                Table.MIXED,
+                QuotaKeys.UNCOUNTED_CLAIMS,
+                rows.size() < ROWS_PER_ENTRY ? null : Keys.after(rows.lastKey()));
     }
 
     /** A client may always replace its own connection and keep its own session, also if they are not counted yet. */

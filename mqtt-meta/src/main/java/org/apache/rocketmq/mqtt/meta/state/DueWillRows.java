@@ -43,11 +43,7 @@ record DueWillRows(StateTransaction transaction) {
     }
 
     private void putOf(ClientId client, List<Long> all) {
-        if (all.isEmpty()) {
-            transaction.delete(Table.MIXED, keyOf(client));
-        } else {
-            transaction.put(Table.MIXED, keyOf(client), Codec.ASCENDING.encode(all));
-        }
+        transaction.set(Table.MIXED, keyOf(client), all.isEmpty() ? null : Codec.ASCENDING.encode(all));
     }
 
     private static byte[] keyOf(ClientId client) {

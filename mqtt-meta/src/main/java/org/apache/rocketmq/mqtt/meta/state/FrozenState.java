@@ -3,11 +3,11 @@ package org.apache.rocketmq.mqtt.meta.state;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
 import org.apache.rocketmq.mqtt.meta.state.rows.SenderRow;
 import org.apache.rocketmq.mqtt.meta.state.storage.RangeScan;
@@ -51,7 +51,7 @@ public final class FrozenState implements AutoCloseable {
      * @return 63 bits of SHA-256; empty if the state was closed meanwhile
      */
     public OptionalLong checksum() {
-        MessageDigest digest = sha256();
+        MessageDigest digest = Sha256.digest();
         for (Table<?> table : Table.ALL) {
             next = Table.NONE;
             while (next != null) {
@@ -84,14 +84,6 @@ public final class FrozenState implements AutoCloseable {
         return row instanceof SenderRow sender
                 ? Keys.join(Keys.of(sender.sequence()), Keys.of(sender.usedAt()))
                 : table.rows().encode(row);
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("each JDK has SHA-256", e);
-        }
     }
 
     @Override

@@ -192,11 +192,10 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
         ClientId client = command.client();
         if (isAwaited(client, command.token())) {
             transaction.skipEpochsTo(command.epoch());
-            if (transaction.head.division.isSettled() || claims.latest(client) != null) {
-                transaction.delete(Table.MIXED, key(client));
-            } else {
-                transaction.put(Table.MIXED, key(client), Keys.of(SEARCHED));
-            }
+            transaction.set(
+                    Table.MIXED,
+                    key(client),
+                    transaction.head.division.isSettled() || claims.latest(client) != null ? null : Keys.of(SEARCHED));
         }
         return Result.DONE;
     }

@@ -259,11 +259,10 @@ record QuotaRows(StateTransaction transaction) {
     }
 
     private void put(String user, QuotaKind kind, Account account) {
-        if (account.equals(Account.EMPTY)) {
-            transaction.delete(Table.MIXED, QuotaKeys.account(user, kind));
-        } else {
-            transaction.put(Table.MIXED, QuotaKeys.account(user, kind), Account.FORMAT.encode(account));
-        }
+        transaction.set(
+                Table.MIXED,
+                QuotaKeys.account(user, kind),
+                account.equals(Account.EMPTY) ? null : Account.FORMAT.encode(account));
     }
 
     private byte @Nullable [] get(byte[] key) {

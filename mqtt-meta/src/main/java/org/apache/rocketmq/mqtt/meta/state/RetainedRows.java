@@ -282,24 +282,17 @@ record RetainedRows(
         boolean isSame = maxAge.equals(before.limits());
         if (!isSame || before.exactFromMillis() == 0) {
             transaction.setRetainedAges(before.with(maxAge, transaction.systemMillis(), transaction.head.clockLag));
-            continueAt(maxAge.isEmpty() ? null : Table.NONE);
+            transaction.set(Table.MIXED, Keys.MAX_AGE_PROGRESS, maxAge.isEmpty() ? null : Table.NONE);
         }
         return new Result.Compared(isSame);
-    }
-
-    private void continueAt(byte @Nullable [] topic) {
-        if (topic == null) {
-            transaction.delete(Table.MIXED, Keys.MAX_AGE_PROGRESS);
-        } else {
-            transaction.put(Table.MIXED, Keys.MAX_AGE_PROGRESS, topic);
-        }
     }
 
     /** Deletes messages that have reached their maximum age, and returns their number. */
     int deleteTooOld(int most) {
         byte[] progress = transaction.get(Table.MIXED, Keys.MAX_AGE_PROGRESS);
         if (progress != null) {
-            continueAt(RetainedIndex.step(transaction, progress, this::addAgeKey));
+            transaction.set(
+                    Table.MIXED, Keys.MAX_AGE_PROGRESS, RetainedIndex.step(transaction, progress, this::addAgeKey));
         }
         int deleted = 0;
         for (byte[] key : transaction.takeTimed(Keys.BY_MAX_AGE, transaction.systemMillis(), most)) {

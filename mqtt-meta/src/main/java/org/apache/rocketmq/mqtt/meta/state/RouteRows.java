@@ -33,11 +33,7 @@ record RouteRows(StateTransaction transaction, RecentChanges changes) {
         if (transaction.has(Table.ROUTES, key) == route.isPresent()) {
             return;
         }
-        if (route.isPresent()) {
-            transaction.put(Table.ROUTES, key, Table.NONE);
-        } else {
-            transaction.delete(Table.ROUTES, key);
-        }
+        transaction.set(Table.ROUTES, key, route.isPresent() ? Table.NONE : null);
         changed(route);
     }
 

@@ -37,11 +37,10 @@ record SessionPartRows(StateTransaction transaction, RouteRows routes) {
     }
 
     void put(long parts, String name, SessionState part) {
-        if (part.equals(SessionState.EMPTY)) {
-            transaction.delete(Table.SESSIONS, key(parts, name));
-        } else {
-            transaction.put(Table.SESSIONS, key(parts, name), MetaCodec.STATE.encode(part));
-        }
+        transaction.set(
+                Table.SESSIONS,
+                key(parts, name),
+                part.equals(SessionState.EMPTY) ? null : MetaCodec.STATE.encode(part));
     }
 
     /** Leaves the parts and their routes to {@link #deleteSome}. */
@@ -59,11 +58,10 @@ record SessionPartRows(StateTransaction transaction, RouteRows routes) {
                 MetaCodec.STATE.decode(row).subscriptions().keySet().forEach(routes::removeStored);
                 transaction.delete(Table.SESSIONS, key);
             });
-            if (rows.size() < NodeRemains.ROWS_PER_ENTRY) {
-                transaction.delete(Table.SESSIONS, session);
-            } else {
-                transaction.put(Table.SESSIONS, session, Keys.after(rows.lastKey()));
-            }
+            transaction.set(
+                    Table.SESSIONS,
+                    session,
+                    rows.size() < NodeRemains.ROWS_PER_ENTRY ? null : Keys.after(rows.lastKey()));
         });
         return !discarded.isEmpty();
     }

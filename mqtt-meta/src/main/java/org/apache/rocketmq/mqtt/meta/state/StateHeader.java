@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.meta.state.rows.RetainedRow;
 import org.jspecify.annotations.Nullable;
 
 /** The applied index, clock and counters of the state, in a single row. Not changed after the commit. */
-final class StateHeader {
+final class StateHeader implements Cloneable {
 
     /** See {@link DataFormat}; also the version of this row. */
     int format = DataFormat.PLAIN;
@@ -26,10 +26,10 @@ final class StateHeader {
     Set<String> featuresInUse = Set.of();
 
     /** The dead nodes that have rows left. Written only if there are any. */
-    final Map<String, EndProgress> ending = new HashMap<>();
+    Map<String, EndProgress> ending = new HashMap<>();
 
     /** The number of due wills of which each node must be told, if it is not 0. Not written, but counted at the start. */
-    final Map<String, Integer> willsToTell = new HashMap<>();
+    Map<String, Integer> willsToTell = new HashMap<>();
 
     // These have rows of their own: see StateTransaction.
     long clockLag;
@@ -112,28 +112,13 @@ final class StateHeader {
     }
 
     StateHeader copy() {
-        StateHeader copy = new StateHeader();
-        copy.format = format;
-        copy.featuresInUse = featuresInUse;
-        copy.ending.putAll(ending);
-        copy.willsToTell.putAll(willsToTell);
-        copy.clockLag = clockLag;
-        copy.backupTerm = backupTerm;
-        copy.backupEpoch = backupEpoch;
-        copy.retainedAges = retainedAges;
-        copy.division = division;
-        copy.term = term;
-        copy.index = index;
-        copy.epoch = epoch;
-        copy.revision = revision;
-        copy.sessions = sessions;
-        copy.claims = claims;
-        copy.retained = retained;
-        copy.routes = routes;
-        copy.nodes = nodes;
-        copy.dueWills = dueWills;
-        copy.clusterState = clusterState;
-        copy.clock = clock;
-        return copy;
+        try {
+            StateHeader copy = (StateHeader) super.clone();
+            copy.ending = new HashMap<>(ending);
+            copy.willsToTell = new HashMap<>(willsToTell);
+            return copy;
+        } catch (CloneNotSupportedException e) {
+            throw new IllegalStateException(e);
+        }
     }
 }

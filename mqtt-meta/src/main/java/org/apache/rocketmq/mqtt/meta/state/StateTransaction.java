@@ -189,6 +189,15 @@ final class StateTransaction implements AutoCloseable {
         changes.delete(table.name(), key);
     }
 
+    /** Stores the row, or deletes the key if the row is null. */
+    <R> void set(Table<R> table, byte[] key, @Nullable R row) {
+        if (row == null) {
+            delete(table, key);
+        } else {
+            put(table, key, row);
+        }
+    }
+
     private void changed(Table<?> table) {
         if (table.name().equals(Table.NODES.name())) {
             nodes.clear();

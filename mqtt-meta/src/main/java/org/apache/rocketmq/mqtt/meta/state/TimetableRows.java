@@ -212,10 +212,6 @@ record TimetableRows(StateTransaction transaction, TimetableKeys keys) {
             return;
         }
         long units = unitsOf(owner) + change;
-        if (units == 0) {
-            transaction.delete(Table.MIXED, keys.ofOwner(owner));
-        } else {
-            transaction.put(Table.MIXED, keys.ofOwner(owner), Keys.of(units));
-        }
+        transaction.set(Table.MIXED, keys.ofOwner(owner), units == 0 ? null : Keys.of(units));
     }
 }

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.Role;
@@ -13,6 +12,7 @@ import org.apache.rocketmq.mqtt.api.access.Token;
 import org.apache.rocketmq.mqtt.api.access.Tokens;
 import org.apache.rocketmq.mqtt.api.cluster.AccessBarrier;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls.NoDetails;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.compat.UpgradeFiles;
@@ -33,9 +33,7 @@ public final class AccessResource {
     private final Tokens tokens;
     private final AccessBarrier barrier;
     private final UpgradeFiles upgradeFiles;
-    private final Operation<Nothing, TokenPage> ofFile;
-
-    record Nothing() {}
+    private final Operation<NoDetails, TokenPage> ofFile;
 
     /** @param source metadata or file */
     record ListedToken(String name, Role role, @Nullable Instant expiresAt, String source) {}
@@ -56,12 +54,11 @@ public final class AccessResource {
         this.tokens = tokens;
         this.barrier = barrier;
         this.upgradeFiles = upgradeFiles;
-        ofFile = calls.define(
+        ofFile = calls.defineSync(
                 "tokens.ofFile",
-                Nothing.class,
+                NoDetails.class,
                 TokenPage.class,
-                request -> CompletableFuture.completedStage(
-                        new TokenPage(listed(tokens.ofFile()).toList())));
+                request -> new TokenPage(listed(tokens.ofFile()).toList()));
     }
 
     public List<Route> routes() {
@@ -81,7 +78,7 @@ public final class AccessResource {
     }
 
     private CompletionStage<TokenPage> page(Scope scope) {
-        return ofFile.askOthers(new Nothing())
+        return ofFile.askOthers(new NoDetails())
                 .thenApply(answers -> new TokenPage(Stream.concat(listed(tokens.all()), inEffect(answers))
                         .filter(token -> scope.has(token.name))
                         .distinct()
@@ -122,9 +119,7 @@ public final class AccessResource {
     }
 
     static Role role(@Nullable String text) {
-        return Stream.of(Role.values())
-                .filter(role -> role.text().equals(text))
-                .findFirst()
+        return Request.constant(Role.values(), text)
                 .orElseThrow(() -> ApiException.invalid(
                         "role", text == null ? "missing" : text, "viewer, publisher, operator or admin"));
     }
@@ -134,23 +129,23 @@ public final class AccessResource {
         boolean usesFile = request.flag("useFile", false);
         if (!usesFile && upgradeFiles.areInUse()) {
             return upgradeFiles.deleteToken(name).thenApply(done -> {
-                require(!done.isUnknown(), name, "the name of one in /tokens");
+                require(!done.isUnknown(), "token: " + name, "the name of one in /tokens");
                 return new Deleted(name, done.existed(), done.unreached());
             });
         }
         return tokens.feed().catchUp().thenCompose(done -> {
             if (usesFile) {
-                require(tokens.isStored(name), name, "one that was created or deleted through the API");
+                require(tokens.isStored(name), "token: " + name, "one that was created or deleted through the API");
                 return deleted(name, true, tokens.forget(name));
             }
             if (tokens.all().stream().anyMatch(token -> token.name().equals(name))) {
                 // A tenant's tokens are in no file, so no revocation needs to be stored.
                 return deleted(name, true, Tenant.of(name).isDefault() ? tokens.revoke(name) : tokens.forget(name));
             }
-            return ofFile.askOthers(new Nothing()).thenCompose(answers -> {
+            return ofFile.askOthers(new NoDetails()).thenCompose(answers -> {
                 boolean existed = inEffect(answers).anyMatch(token -> token.name.equals(name));
                 boolean mayExist = Tenant.of(name).isDefault() && !tokens.isStored(name) && !answers.hasAllLiving();
-                require(existed || mayExist, name, "the name of one in /tokens");
+                require(existed || mayExist, "token: " + name, "the name of one in /tokens");
                 return deleted(name, existed, tokens.revoke(name));
             });
         });
@@ -160,9 +155,9 @@ public final class AccessResource {
         return barrier.after(write).thenApply(unreached -> new Deleted(name, existed, unreached));
     }
 
-    private static void require(boolean isFound, String name, String expected) {
+    static void require(boolean isFound, String what, String expected) {
         if (!isFound) {
-            throw ApiException.notFound("token: " + name + " (expected: " + expected + ")");
+            throw ApiException.notFound(what + " (expected: " + expected + ")");
         }
     }
 }

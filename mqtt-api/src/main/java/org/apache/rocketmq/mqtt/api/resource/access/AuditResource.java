@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.AuditEntry;
@@ -81,11 +80,8 @@ public final class AuditResource {
 
     public AuditResource(AuditLog log, Tenants tenants, GatewayCalls calls) {
         this.tenants = tenants;
-        find = calls.define(
-                "audit",
-                Question.class,
-                Entries.class,
-                question -> CompletableFuture.completedStage(new Entries(question.select(log.all().stream()))));
+        find = calls.defineSync(
+                "audit", Question.class, Entries.class, question -> new Entries(question.select(log.all().stream())));
     }
 
     public List<Route> routes() {
@@ -130,9 +126,7 @@ public final class AuditResource {
     private static AuditEntry.@Nullable Kind kind(@Nullable String text) {
         return text == null
                 ? null
-                : Stream.of(AuditEntry.Kind.values())
-                        .filter(each -> each.name().toLowerCase(Locale.ROOT).equals(text))
-                        .findFirst()
+                : Request.constant(AuditEntry.Kind.values(), text)
                         .orElseThrow(() -> ApiException.invalidText("kind", text, "change, publish or access"));
     }
 }

@@ -97,12 +97,9 @@ public final class BanResource {
         if (kind.equals(Kind.ADDRESS.text()) && !request.scope().isCluster()) {
             throw ApiException.forbidden("kind: address concerns the whole cluster (expected: client or user)");
         }
-        for (Kind each : Kind.values()) {
-            if (each.text().equals(kind)) {
-                return Request.parse("who", request.path("who"), who -> new Ban(each, who), "a " + kind);
-            }
-        }
-        throw ApiException.invalid("kind", kind, "client, user or address");
+        Kind known = Request.constant(Kind.values(), kind)
+                .orElseThrow(() -> ApiException.invalid("kind", kind, "client, user or address"));
+        return Request.parse("who", request.path("who"), who -> new Ban(known, who), "a " + kind);
     }
 
     private CompletionStage<Boolean> exists(Ban ban) {

@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.api.resource.access;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -37,21 +36,20 @@ public final class KnownPersons {
     public KnownPersons(
             ClientOperations clients, Supplier<ConnectedClients> local, History history, GatewayCalls calls) {
         this.clients = clients;
-        rules = calls.define(
+        rules = calls.defineSync(
                 "rules.login",
                 Question.class,
                 Rules.class,
-                question -> CompletableFuture.completedStage(new Rules(
+                question -> new Rules(
                         local.get() instanceof RulesOfClients own
                                 ? own.rulesOf(new ClientId(question.client)).text()
-                                : "")));
-        last = calls.define(
+                                : ""));
+        last = calls.defineSync(
                 "history.login",
                 Question.class,
                 Login.class,
-                question -> CompletableFuture.completedStage(
-                        latest(history.events().of(new ClientId(question.client)).stream()
-                                .map(KnownPersons::loginOf))));
+                question -> latest(history.events().of(new ClientId(question.client)).stream()
+                        .map(KnownPersons::loginOf)));
     }
 
     private static Login loginOf(ClientEvent event) {

@@ -111,9 +111,7 @@ public record QuotaResource(Quotas quotas) {
     static QuotaKind kindIn(Request request) {
         String tag = request.path("kind");
         String all = Stream.of(QuotaKind.values()).map(QuotaKind::tag).collect(Collectors.joining(", "));
-        return Stream.of(QuotaKind.values())
-                .filter(kind -> kind.tag().equals(tag))
-                .findAny()
+        return Request.constant(QuotaKind.values(), tag)
                 .orElseThrow(() -> ApiException.invalid("kind", tag, "one of " + all));
     }
 

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.api.resource.access;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
@@ -113,13 +112,8 @@ public final class RuleResource {
         this.checks = checks;
         this.persons = persons;
         this.calls = calls;
-        list = calls.define(
-                "rules.list", Range.class, RulePage.class, range -> CompletableFuture.completedStage(page(range)));
-        decide = calls.define(
-                "rules.decide",
-                Question.class,
-                Decision.class,
-                question -> CompletableFuture.completedStage(decide(question)));
+        list = calls.defineSync("rules.list", Range.class, RulePage.class, this::page);
+        decide = calls.defineSync("rules.decide", Question.class, Decision.class, this::decide);
     }
 
     public List<Route> routes() {
@@ -128,8 +122,7 @@ public final class RuleResource {
     }
 
     private CompletionStage<RulePage> list(Request request) {
-        String after = request.query("after");
-        int line = after == null ? 0 : Request.parse("after", after, Integer::valueOf, "the number of a line");
+        int line = Request.parse("after", request.query("after", "0"), Integer::valueOf, "the number of a line");
         return list.ask(
                 SetupResource.gateway(request, calls),
                 new Range(line, request.limit(), request.scope().name()));
@@ -154,12 +147,8 @@ public final class RuleResource {
         ClientId client = Request.parse("client", request.required("client"), ClientId::new, "a client id");
         String action = request.required("action");
         String topic = request.required("topic");
-        switch (action) {
-            case PUBLISH -> Request.parse("topic", topic, TopicName::new, "a topic");
-            case SUBSCRIBE -> Request.parse("topic", topic, RuleResource::filterOf, "a topic filter");
-            case "consume", "purge", "delete" -> {} // the topic is the name of a queue
-            default ->
-                throw ApiException.invalidText("action", action, "publish or subscribe; consume, purge or delete");
+        if (action.equals(SUBSCRIBE)) {
+            Request.parse("topic", topic, RuleResource::filterOf, "a topic filter");
         }
         Tenant tenant = request.scope().tenant();
         String qualified = switch (action) { // only the action tells which kind of name this is
@@ -175,10 +164,11 @@ public final class RuleResource {
                         topic,
                         text -> tenant.qualify(new TopicFilter(text)).value(),
                         "a topic filter");
-            default -> tenant.qualify(topic);
+            case "consume", "purge", "delete" -> tenant.qualify(topic); // the name of a queue
+            default ->
+                throw ApiException.invalidText("action", action, "publish or subscribe; consume, purge or delete");
         };
-        String level = request.query("qos");
-        Qos qos = PublishRequest.qos(level == null ? 1 : Request.parse("qos", level, Integer::valueOf, "0, 1 or 2"));
+        Qos qos = PublishRequest.qos(Request.parse("qos", request.query("qos", "1"), Integer::valueOf, "0, 1 or 2"));
         boolean retain = request.flag("retain", false);
         String user = request.query("user");
         String address = request.query("address");

@@ -2,9 +2,9 @@
 package org.apache.rocketmq.mqtt.api.resource.access;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls.NoDetails;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
@@ -21,8 +21,6 @@ public final class SetupResource {
     private final Operation<NoDetails, Setup> setup;
     private final Operation<NoDetails, SettingPage> settings;
 
-    record NoDetails() {}
-
     record Setup(
             String gateway, List<String> authentication, List<Listener> listeners, List<Certificate> certificates) {}
 
@@ -31,17 +29,16 @@ public final class SetupResource {
     public SetupResource(AccessSource source, GatewayCalls calls) {
         this.calls = calls;
         String self = calls.nodes().self();
-        setup = calls.define(
+        setup = calls.defineSync(
                 "setup.listeners",
                 NoDetails.class,
                 Setup.class,
-                question -> CompletableFuture.completedStage(
-                        new Setup(self, source.authentication(), source.listeners(), source.certificates())));
-        settings = calls.define(
+                question -> new Setup(self, source.authentication(), source.listeners(), source.certificates()));
+        settings = calls.defineSync(
                 "setup.settings",
                 NoDetails.class,
                 SettingPage.class,
-                question -> CompletableFuture.completedStage(new SettingPage(self, source.settings())));
+                question -> new SettingPage(self, source.settings()));
     }
 
     public List<Route> routes() {

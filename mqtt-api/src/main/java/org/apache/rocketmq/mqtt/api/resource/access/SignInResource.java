@@ -27,12 +27,9 @@ import org.jspecify.annotations.Nullable;
  * Signs people in, and records that in the audit log. The routes that set the cookie have one level, because a browser
  * sends it only to the folder of that request.
  */
-public final class SignInResource {
+public record SignInResource(People people, AuditLog audit) {
 
     private static final String SIGN_IN = "POST /api/v1/sign-in";
-
-    private final People people;
-    private final AuditLog audit;
 
     /** @param consoleUrl null without a provider */
     record Ways(boolean hasPasswords, @Nullable String consoleUrl) {}
@@ -54,11 +51,6 @@ public final class SignInResource {
             Instant expiresAt,
             @Nullable String token,
             @Nullable String tenant) {}
-
-    public SignInResource(People people, AuditLog audit) {
-        this.people = people;
-        this.audit = audit;
-    }
 
     public List<Route> routes() {
         return List.of(

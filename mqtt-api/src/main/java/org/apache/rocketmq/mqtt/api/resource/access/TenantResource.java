@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.cluster.AccessBarrier;
@@ -80,12 +81,6 @@ public record TenantResource(
 
     record TenantPage(List<Shown> items, @Nullable String next) {}
 
-    /** Makes the next state of a tenant from the present one, which is null if there is none. May be called again. */
-    @FunctionalInterface
-    private interface Change {
-        TenantEntry of(@Nullable TenantEntry present);
-    }
-
     public List<Route> routes() {
         return List.of(
                 Route.get("/tenants", Role.VIEWER, request -> feed.catchUp().thenApply(done -> page(request))),
@@ -101,7 +96,7 @@ public record TenantResource(
     }
 
     private TenantPage page(Request request) {
-        String after = Objects.requireNonNullElse(request.query("after"), "");
+        String after = request.query("after", "");
         int most = request.limit();
         List<Shown> found = tenants.all().stream()
                 .filter(each -> each.tenant().name().compareTo(after) > 0)
@@ -238,11 +233,15 @@ public record TenantResource(
         });
     }
 
-    /** Starts over if another request has changed the tenant meanwhile. */
-    private CompletionStage<Shown> change(Tenant tenant, Change change) {
+    /**
+     * Starts over if another request has changed the tenant meanwhile.
+     *
+     * @param change makes the next state from the present one, which is null if there is none. May be called again
+     */
+    private CompletionStage<Shown> change(Tenant tenant, Function<@Nullable TenantEntry, TenantEntry> change) {
         return feed.catchUp().thenCompose(current -> {
             TenantEntry present = tenants.find(tenant);
-            TenantEntry next = change.of(present);
+            TenantEntry next = change.apply(present);
             CompletionStage<Boolean> written = tenants.replace(tenant, present, next);
             return written.thenCompose(isDone -> isDone
                     ? confirmServerNames(present == null ? List.of() : present.serverNames(), next)

@@ -40,18 +40,18 @@ final class UserList {
 
     UserList(AccessStore store, Supplier<List<String>> ownFile, GatewayCalls calls) {
         this.store = store;
-        ofFile = calls.define(
+        ofFile = calls.defineSync(
                 "users.list",
                 Range.class,
                 Names.class,
-                range -> CompletableFuture.completedStage(new Names(
+                range -> new Names(
                         calls.nodes().self(),
                         ownFile.get().stream()
                                 .filter(name -> name.startsWith(range.prefix)
                                         && AccessStore.ORDER.compare(name, range.after) > 0)
                                 .sorted(AccessStore.ORDER)
                                 .limit(range.most)
-                                .toList())));
+                                .toList()));
     }
 
     /** Whether the file of another gateway has a user; empty if one that may have it does not answer. */

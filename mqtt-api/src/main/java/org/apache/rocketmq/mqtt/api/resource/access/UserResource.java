@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.api.resource.access;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -111,10 +110,7 @@ public final class UserResource {
 
     private CompletionStage<UserList.UserPage> list(Request request) {
         Users unused = users();
-        return list.page(
-                Objects.requireNonNullElse(request.query("prefix"), ""),
-                Objects.requireNonNullElse(request.query("after"), ""),
-                request.limit());
+        return list.page(request.query("prefix", ""), request.query("after", ""), request.limit());
     }
 
     private static String checked(String field, @Nullable String text, int longest) {
@@ -207,30 +203,25 @@ public final class UserResource {
         boolean usesFile = request.flag("useFile", false);
         if (!usesFile && upgradeFiles.areInUse()) {
             return upgradeFiles.changeUser(name, null).thenApply(done -> {
-                require(!done.isUnknown(), name, "one of /users");
+                AccessResource.require(!done.isUnknown(), "user: " + name, "one of /users");
                 return new ChangedUser(name, done.existed(), done.unreached());
             });
         }
         return withStored(List.of(name), stored -> {
             if (usesFile) {
-                require(!stored.isEmpty(), name, "one that was added or removed through the API");
+                AccessResource.require(
+                        !stored.isEmpty(), "user: " + name, "one that was added or removed through the API");
                 return write(name, null, true);
             }
             if (exists(name, stored.get(name))) {
                 return write(name, AccessStore.REVOKED, true);
             }
-            require(stored.isEmpty(), name, "one of /users");
+            AccessResource.require(stored.isEmpty(), "user: " + name, "one of /users");
             return list.isInOtherFile(name).thenCompose(isFound -> {
-                require(isFound.orElse(true), name, "one of /users");
+                AccessResource.require(isFound.orElse(true), "user: " + name, "one of /users");
                 return write(name, AccessStore.REVOKED, isFound.isPresent());
             });
         });
-    }
-
-    private static void require(boolean isFound, String name, String expected) {
-        if (!isFound) {
-            throw ApiException.notFound("user: " + name + " (expected: " + expected + ")");
-        }
     }
 
     private CompletionStage<ImportedUsers> importAll(Request request) {

@@ -71,18 +71,16 @@ public record ClientList(ClientDirectory directory, ClientOperations operations,
             if (address != null) {
                 Request.parse("address", address, Network::parse, "an IP address or a network");
             }
-            String after = request.query("after");
             return search(new SearchRequest(
                     user,
                     address,
-                    after == null ? "" : after,
+                    request.query("after", ""),
                     request.limit(),
                     request.scope().name()));
         }
-        String prefix = request.query("prefix");
+        String prefix = request.query("prefix", "");
         String state = request.query("state");
-        Selection selection = new Selection(
-                prefix == null ? "" : prefix, state == null ? null : state(state), request.query("gateway"));
+        Selection selection = new Selection(prefix, state == null ? null : state(state), request.query("gateway"));
         String after = request.query("after");
         return isByBacklog
                 ? ranking.rank(selection, after, request.limit())
@@ -97,12 +95,8 @@ public record ClientList(ClientDirectory directory, ClientOperations operations,
     }
 
     private static State state(String text) {
-        for (State state : State.values()) {
-            if (Client.text(state).equals(text)) {
-                return state;
-            }
-        }
-        throw ApiException.invalid("state", text, "connected or away");
+        return Request.constant(State.values(), text)
+                .orElseThrow(() -> ApiException.invalid("state", text, "connected or away"));
     }
 
     private CompletionStage<Page> find(List<String> ids) {

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -122,32 +121,27 @@ public final class HistoryResource {
     public HistoryResource(History history, Omissions omissions, RefusalResource refusals, GatewayCalls calls) {
         this.refusals = refusals;
         String self = calls.nodes().self();
-        client = calls.define(
+        client = calls.defineSync(
                 "history.client",
                 ClientQuestion.class,
                 ClientPart.class,
-                question -> done(new ClientPart(
+                question -> new ClientPart(
                         latest(events(new ClientId(question.id()), history, omissions, self), question.most()),
-                        history.denials().recent(question.id()::equals, Integer.MAX_VALUE))));
-        reconnects = calls.define(
+                        history.denials().recent(question.id()::equals, Integer.MAX_VALUE)));
+        reconnects = calls.defineSync(
                 "history.reconnects",
                 ReconnectsQuestion.class,
                 ReconnectsPart.class,
-                question -> done(new ReconnectsPart(
+                question -> new ReconnectsPart(
                         history.events().reconnecting(valueOf(question.by()), Integer.MAX_VALUE).stream()
                                 .filter(each -> Scope.of(question.tenant).has(each.client()))
                                 .limit(question.most)
-                                .toList())));
-        denials = calls.define(
+                                .toList()));
+        denials = calls.defineSync(
                 "history.denials",
                 Most.class,
                 DenialsPart.class,
-                question ->
-                        done(new DenialsPart(history.denials().recent(Scope.of(question.tenant)::has, question.most))));
-    }
-
-    private static <T> CompletionStage<T> done(T value) {
-        return CompletableFuture.completedStage(value);
+                question -> new DenialsPart(history.denials().recent(Scope.of(question.tenant)::has, question.most)));
     }
 
     public List<Route> routes() {
@@ -295,8 +289,7 @@ public final class HistoryResource {
 
     /** A client can reconnect to different gateways, each of which knows a part. */
     private CompletionStage<ReconnectingPage> reconnects(Request request) {
-        String wanted = request.query("by");
-        String by = wanted == null ? CONNECTS : wanted;
+        String by = request.query("by", CONNECTS);
         if (!by.equals(CONNECTS) && !by.equals(WITHOUT_DISCONNECT)) {
             throw ApiException.invalid("by", by, CONNECTS + " or " + WITHOUT_DISCONNECT);
         }

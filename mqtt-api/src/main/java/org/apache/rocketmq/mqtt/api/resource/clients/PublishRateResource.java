@@ -77,8 +77,7 @@ public final class PublishRateResource {
     }
 
     private CompletionStage<PublisherPage> list(Request request) {
-        String wanted = request.query("by");
-        String by = wanted == null ? MESSAGES : wanted;
+        String by = request.query("by", MESSAGES);
         if (!by.equals(MESSAGES) && !by.equals(BYTES)) {
             throw ApiException.invalid("by", by, MESSAGES + " or " + BYTES);
         }

@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -64,12 +63,12 @@ public final class RefusalResource {
     public RefusalResource(Refusals refusals, GatewayCalls calls) {
         host = calls.host();
         String self = calls.nodes().self();
-        find = calls.define(
+        find = calls.defineSync(
                 "history.refusals",
                 Question.class,
                 Part.class,
-                question -> CompletableFuture.completedStage(new Part(
-                        fitting(mostFrequent(refusals.all(self).stream().filter(question.test()), question.most)))));
+                question -> new Part(
+                        fitting(mostFrequent(refusals.all(self).stream().filter(question.test()), question.most))));
     }
 
     public List<Route> routes() {

@@ -207,8 +207,7 @@ public final class SubscriptionResource {
 
     private CompletionStage<ReceivedPage> read(Request request) {
         String id = request.path("id");
-        String after = request.query("after");
-        long last = after == null ? 0 : Request.parse("after", after, Long::valueOf, "the number of a message");
+        long last = Request.parse("after", request.query("after", "0"), Long::valueOf, "the number of a message");
         return read.ask(gatewayOf(id), new ReadRequest(id, last, request.scope().name()))
                 .thenApply(page -> {
                     if (page.endsAt == null) {

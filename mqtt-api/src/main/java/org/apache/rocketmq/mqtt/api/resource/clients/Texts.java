@@ -38,7 +38,7 @@ public final class Texts {
 
     /** The language that a request names; English by default. */
     Language of(Request request) {
-        String name = Objects.requireNonNullElse(request.query("language"), LANGUAGES.get(0));
+        String name = request.query("language", LANGUAGES.get(0));
         if (!LANGUAGES.contains(name)) {
             throw ApiException.invalidText("language", name, String.join(" or ", LANGUAGES));
         }

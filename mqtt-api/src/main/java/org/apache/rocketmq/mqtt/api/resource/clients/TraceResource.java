@@ -103,16 +103,9 @@ public final class TraceResource {
             traces.start(trace);
             return CompletableFuture.completedStage(new Done(true));
         });
-        delete = calls.define(
-                "traces.delete",
-                Name.class,
-                Done.class,
-                wanted -> CompletableFuture.completedStage(new Done(traces.delete(wanted.name()))));
-        read = calls.define(
-                "traces.read",
-                Question.class,
-                Part.class,
-                question -> CompletableFuture.completedStage(read(question)));
+        delete = calls.defineSync(
+                "traces.delete", Name.class, Done.class, wanted -> new Done(traces.delete(wanted.name())));
+        read = calls.defineSync("traces.read", Question.class, Part.class, this::read);
     }
 
     private Part read(Question question) {

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
+import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.resource.PublishChecks;
 import org.apache.rocketmq.mqtt.common.http.Urls;
 import org.apache.rocketmq.mqtt.common.http.WebhookSecrets;
@@ -95,9 +96,7 @@ record ForwardRequest(
     private Forward.Mode format() {
         return mode == null
                 ? Forward.Mode.LEGACY
-                : Stream.of(Forward.Mode.values())
-                        .filter(each -> each.text().equals(mode))
-                        .findFirst()
+                : Request.constant(Forward.Mode.values(), mode)
                         .orElseThrow(
                                 () -> ApiException.invalidText("mode", mode, "binary, structured, batched or legacy"));
     }

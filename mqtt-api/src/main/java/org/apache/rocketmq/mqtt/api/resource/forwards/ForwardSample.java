@@ -20,12 +20,12 @@ final class ForwardSample {
     private ForwardSample() {}
 
     static Item of(Forward forward, Request request, Host host) {
-        String wanted = request.query("topic");
+
         String usual = forward.filters().isEmpty()
                 ? TEST
                 : forward.filters().get(0).value().replaceAll("[+#]", TEST);
         Message message = new Message(
-                        Request.parse("topic", wanted == null ? usual : wanted, TopicName::new, "a topic name"),
+                        Request.parse("topic", request.query("topic", usual), TopicName::new, "a topic name"),
                         request.body().length == 0 ? Payload.ofUtf8("{\"test\":true}") : Payload.of(request.body()),
                         Qos.AT_LEAST_ONCE,
                         false,

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.api.resource.messages;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
@@ -39,11 +38,8 @@ public record DelayedResource(Timetable delayed, PublishChecks checks) {
     }
 
     private CompletionStage<DelayedPage> list(Request request) {
-        Timetable.Selection selection = new Timetable.Selection(
-                false,
-                Long.MAX_VALUE,
-                request.query("client"),
-                Objects.requireNonNullElse(request.query("prefix"), ""));
+        Timetable.Selection selection =
+                new Timetable.Selection(false, Long.MAX_VALUE, request.query("client"), request.query("prefix", ""));
         return delayed.list(selection, request.query("after"), request.limit())
                 .thenApply(page -> new DelayedPage(
                         page.entries().stream()

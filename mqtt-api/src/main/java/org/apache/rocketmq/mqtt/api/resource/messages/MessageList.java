@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -84,7 +83,7 @@ public record MessageList(MessageSearch search, ClientResource clients, TopicRes
 
     private CompletionStage<MessagePage> ofClient(Request request) {
         ClientId client = ClientResource.id(request);
-        String direction = Objects.requireNonNullElse(request.query("direction"), "to");
+        String direction = request.query("direction", "to");
         return switch (direction) {
             case "to" -> to(client, range(request));
             case "from" -> from(client, range(request));

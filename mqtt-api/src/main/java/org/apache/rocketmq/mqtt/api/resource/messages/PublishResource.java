@@ -99,14 +99,14 @@ public record PublishResource(
 
     /** The body is the payload, and the query has everything else. */
     private static Message raw(String topic, Request request) {
-        String qos = request.query("qos");
+        String qos = request.query("qos", "1");
         String delay = request.query("delaySeconds");
         Message message = new Message(
                         PublishRequest.delayed(
                                 Request.parse("topic", topic, TopicName::new, "a topic"),
                                 delay == null ? null : Request.parse("delaySeconds", delay, Long::valueOf, "seconds")),
                         Payload.of(request.body()),
-                        PublishRequest.qos(qos == null ? 1 : Request.parse("qos", qos, Integer::valueOf, "0, 1 or 2")),
+                        PublishRequest.qos(Request.parse("qos", qos, Integer::valueOf, "0, 1 or 2")),
                         request.flag("retain", false),
                         null)
                 .with(MessageProperties.withResponse(

@@ -6,9 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.api.access.Role;
@@ -84,13 +82,13 @@ public final class TopicResource {
                                     && !activity.lacksTopics(question.prefix);
                             return new Part(rates.levels(), subscribed.levels(), isComplete);
                         }));
-        ofClient = calls.define(
+        ofClient = calls.defineSync(
                 "topics.ofClient",
                 ClientQuestion.class,
                 Names.class,
-                question -> CompletableFuture.completedStage(new Names(
+                question -> new Names(
                         activity.topicsOf(new ClientId(question.client), question.isPublisher, question.most),
-                        activity.isComplete())));
+                        activity.isComplete()));
     }
 
     public List<Route> routes() {
@@ -114,7 +112,7 @@ public final class TopicResource {
     }
 
     private CompletionStage<TopicPage> list(Request request) {
-        String prefix = Objects.requireNonNullElse(request.query("prefix"), "");
+        String prefix = request.query("prefix", "");
         int limit = request.limit();
         boolean showsPayload = request.caller().role().includes(Role.OPERATOR);
         return levels.askLiving(new Question(prefix))

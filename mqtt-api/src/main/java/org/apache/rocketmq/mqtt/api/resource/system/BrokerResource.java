@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.api.resource.system;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.api.access.Role;
@@ -28,11 +27,8 @@ public final class BrokerResource {
     /** @param forgetHere false if this gateway does not know the broker; fails if the broker still exists */
     public BrokerResource(Predicate<String> forgetHere, GatewayCalls calls) {
         this.forgetHere = forgetHere;
-        forget = calls.define(
-                "brokers.forget",
-                Name.class,
-                Done.class,
-                broker -> CompletableFuture.completedStage(new Done(forgetHere.test(broker.name()))));
+        forget = calls.defineSync(
+                "brokers.forget", Name.class, Done.class, broker -> new Done(forgetHere.test(broker.name())));
     }
 
     public List<Route> routes() {

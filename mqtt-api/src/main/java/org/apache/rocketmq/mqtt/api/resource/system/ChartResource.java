@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.chart.Chart;
 import org.apache.rocketmq.mqtt.api.chart.ChartRecorder;
@@ -55,11 +54,8 @@ public final class ChartResource {
 
     public ChartResource(ChartRecorder recorder, GatewayCalls calls) {
         this.recorder = recorder;
-        this.recorded = calls.define(
-                "charts.recorded",
-                Question.class,
-                Chart.class,
-                question -> CompletableFuture.completedStage(recorder.recorded(question.period())));
+        this.recorded = calls.defineSync(
+                "charts.recorded", Question.class, Chart.class, question -> recorder.recorded(question.period()));
     }
 
     public List<Route> routes() {
@@ -67,7 +63,7 @@ public final class ChartResource {
     }
 
     private CompletionStage<ChartPage> show(Request request) {
-        Period period = period(request.query("period"));
+        Period period = period(request.query("period", "hour"));
         Chart own = recorder.recorded(period);
         CompletionStage<Chart> complete = own.loads().size() >= period.points - 1 // the present step may be missing
                 ? CompletableFuture.completedStage(own)
@@ -83,10 +79,8 @@ public final class ChartResource {
                 chart.marksWithDrops()));
     }
 
-    private static Period period(@Nullable String text) {
-        return Stream.of(Period.values())
-                .filter(each -> text == null || each.text().equals(text))
-                .findFirst()
-                .orElseThrow(() -> ApiException.invalidText("period", String.valueOf(text), "hour, day or week"));
+    private static Period period(String text) {
+        return Request.constant(Period.values(), text)
+                .orElseThrow(() -> ApiException.invalidText("period", text, "hour, day or week"));
     }
 }

@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.chart.ChartRecorder;
 import org.apache.rocketmq.mqtt.api.chart.Load;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls.NoDetails;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Answers;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
@@ -42,8 +43,6 @@ public final class SystemResource {
     private final SystemSource source;
     private final ChartRecorder charts;
     private final Operation<NoDetails, Part> describe;
-
-    record NoDetails() {}
 
     record Part(
             String gateway,
@@ -80,17 +79,12 @@ public final class SystemResource {
         this.source = source;
         this.charts = charts;
         String self = calls.nodes().self();
-        describe = calls.define(
+        describe = calls.defineSync(
                 "system.describe",
                 NoDetails.class,
                 Part.class,
-                question -> CompletableFuture.completedStage(new Part(
-                        self,
-                        source.machine(),
-                        source.brokers(),
-                        source.findings(),
-                        source.webhook(),
-                        source.store())));
+                question -> new Part(
+                        self, source.machine(), source.brokers(), source.findings(), source.webhook(), source.store()));
     }
 
     public List<Route> routes() {

@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.access;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 
 /** All rows of one kind in memory, for the kinds that have few and are needed without waiting. Safe for any thread. */
@@ -49,10 +48,10 @@ public final class AccessCopy implements AccessFeed.Follower {
     /** Like {@link AccessStore#write}, and completes when this copy is up to date. */
     public CompletionStage<Boolean> write(List<Edit> edits) {
         if (wouldExceedLimits(edits)) {
-            return CompletableFuture.failedStage(new GatewayException(
+            return Stages.failed(
                     Category.REFUSED,
                     kind + ": too many (expected: at most " + MAX_ROWS + " with " + MAX_CHARACTERS
-                            + " characters in all)"));
+                            + " characters in all)");
         }
         return feed.store()
                 .write(kind, edits)
@@ -76,17 +75,9 @@ public final class AccessCopy implements AccessFeed.Follower {
 
     @Override
     public CompletionStage<Void> reload() {
-        SortedMap<String, Row> loaded = new TreeMap<>();
-        return loadAfter("", loaded).thenRunAsync(() -> use(loaded), feed.thread());
-    }
-
-    private CompletionStage<Void> loadAfter(String name, Map<String, Row> loaded) {
-        return feed.store().list(kind, "", name, AccessStore.MAX_NAMES).thenCompose(page -> {
-            page.forEach(row -> loaded.put(row.name(), row));
-            return page.isEmpty()
-                    ? CompletableFuture.completedStage(null)
-                    : loadAfter(page.get(page.size() - 1).name(), loaded);
-        });
+        return feed.store()
+                .listAll(kind, "", new ArrayList<>())
+                .thenAcceptAsync(all -> use(with(new TreeMap<>(), all)), feed.thread());
     }
 
     @Override
@@ -99,10 +90,14 @@ public final class AccessCopy implements AccessFeed.Follower {
                         found -> {
                             NavigableMap<String, Row> next = new TreeMap<>(rows);
                             names.forEach(next::remove);
-                            found.forEach(row -> next.put(row.name(), row));
-                            use(next);
+                            use(with(next, found));
                         },
                         feed.thread());
+    }
+
+    private static SortedMap<String, Row> with(SortedMap<String, Row> rows, List<Row> added) {
+        added.forEach(row -> rows.put(row.name(), row));
+        return rows;
     }
 
     private void use(SortedMap<String, Row> next) {

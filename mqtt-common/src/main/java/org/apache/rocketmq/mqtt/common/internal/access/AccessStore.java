@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +95,13 @@ public interface AccessStore {
 
     /** Rows in {@link #ORDER}. Large values shorten a page, so only an empty page is the last. */
     CompletionStage<List<Row>> list(String kind, String prefix, String after, int most);
+
+    /** Adds all rows whose names have the prefix to the list, page by page. Writes in between may be missed. */
+    default CompletionStage<List<Row>> listAll(String kind, String prefix, List<Row> rows) {
+        return list(kind, prefix, rows.isEmpty() ? "" : rows.get(rows.size() - 1).name, MAX_NAMES)
+                .thenCompose(page ->
+                        rows.addAll(page) ? listAll(kind, prefix, rows) : CompletableFuture.completedStage(rows));
+    }
 
     /** @param revision negative asks only for the latest revision */
     CompletionStage<Log> logAfter(long revision);

@@ -16,8 +16,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
 
@@ -171,13 +171,11 @@ public final class Tenants {
     public CompletionStage<Boolean> replace(Tenant tenant, @Nullable TenantEntry expected, @Nullable TenantEntry next) {
         AccessCopy rows = copy;
         if (rows == null || tenant.isDefault()) {
-            return CompletableFuture.failedStage(
-                    new GatewayException(Category.REFUSED, "tenant " + tenant + " cannot be changed"));
+            return Stages.failed(Category.REFUSED, "tenant " + tenant + " cannot be changed");
         }
         String fault = expected == null ? namespaces.faultOf(tenant) : null;
         if (fault != null) {
-            return CompletableFuture.failedStage(
-                    new GatewayException(Category.REFUSED, "tenant " + tenant + ": " + fault));
+            return Stages.failed(Category.REFUSED, "tenant " + tenant + ": " + fault);
         }
         Row row = rows.rows().get(tenant.name());
         if (!Objects.equals(expected, row == null ? null : TenantEntry.of(row))) {

@@ -2,12 +2,11 @@
 package org.apache.rocketmq.mqtt.common.internal.access;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
 
@@ -62,8 +61,8 @@ public final class UserAssignments {
         TenantEntry entry = tenants.find(tenant);
         String fault = Tenant.faultOfLocal(user);
         if (assigned == null || !tenants.exists(tenant) || fault != null) {
-            return CompletableFuture.failedStage(new GatewayException(
-                    Category.REFUSED, fault == null ? "tenant " + tenant + " does not exist" : "user: " + fault));
+            return Stages.failed(
+                    Category.REFUSED, fault == null ? "tenant " + tenant + " does not exist" : "user: " + fault);
         }
         return assigned.write(List.of(new Edit(user, entry == null ? null : assignmentTo(entry))))
                 .thenAccept(isDone -> {});

@@ -92,9 +92,7 @@ public final class ByteReader {
 
     /** Reads all remaining bytes. */
     byte[] rest() {
-        byte[] rest = new byte[bytes.remaining()];
-        bytes.get(rest);
-        return rest;
+        return raw(bytes.remaining());
     }
 
     /** Reads a length or count. Each counted item takes at least one byte, which limits the memory. */

@@ -27,10 +27,7 @@ public final class ByteWriter {
 
     /** Writes eight bytes. */
     public ByteWriter i64(long value) {
-        for (int shift = 56; shift >= 0; shift -= 8) {
-            u8((int) (value >>> shift));
-        }
-        return this;
+        return i32((int) (value >>> 32)).i32((int) value);
     }
 
     /** Writes seven bits in each byte, the lowest first: one byte for small numbers, ten for negative ones. */

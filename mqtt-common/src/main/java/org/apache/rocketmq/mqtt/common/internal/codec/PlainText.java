@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.codec;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
 /** Makes users' text safe for logs and terminals. */
 public final class PlainText {
 
@@ -14,6 +19,18 @@ public final class PlainText {
             plain.appendCodePoint(isPlain(each) ? each : replacement);
         }
         return plain.toString();
+    }
+
+    /** Returns the text of the bytes, or null if they are not valid UTF-8. */
+    public static @Nullable String ofUtf8(byte[] bytes) {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            return null;
+        }
     }
 
     private static boolean isPlain(int character) {

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -107,8 +108,7 @@ public class PluginSessions implements Sessions {
     }
 
     private static <T> CompletionStage<T> refuseParking() {
-        return CompletableFuture.failedStage(
-                new GatewayException(GatewayException.Category.REFUSED, "the store parks no sessions"));
+        return Stages.failed(GatewayException.Category.REFUSED, "the store parks no sessions");
     }
 
     @Override

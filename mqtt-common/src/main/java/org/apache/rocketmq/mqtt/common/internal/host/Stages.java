@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.common.internal.host;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -10,6 +11,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
 
 /** Combines completion stages. */
@@ -38,17 +42,22 @@ public final class Stages {
     }
 
     /** Starts each action when the one before has succeeded. */
-    public static <T> CompletionStage<Void> inTurn(Collection<T> all, Function<T, CompletionStage<Void>> action) {
-        CompletionStage<Void> done = CompletableFuture.completedStage(null);
+    public static <T> CompletionStage<Void> inTurn(Collection<T> all, Function<T, CompletionStage<?>> action) {
+        CompletionStage<?> done = CompletableFuture.completedStage(null);
         for (T each : all) {
             done = done.thenCompose(before -> action.apply(each));
         }
-        return done;
+        return done.thenApply(last -> null);
     }
 
     /** The fault itself, which a dependent stage passes on inside another exception. */
     public static Throwable causeOf(Throwable fault) {
         return fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+    }
+
+    /** Returns the fault and all its causes, the outermost first. */
+    public static Stream<Throwable> causesOf(@Nullable Throwable fault) {
+        return Stream.iterate(fault, Objects::nonNull, Throwable::getCause);
     }
 
     /** Starts an asynchronous operation on the thread of an executor. */
@@ -63,6 +72,11 @@ public final class Stages {
         } catch (RuntimeException e) {
             return CompletableFuture.failedStage(e);
         }
+    }
+
+    /** Returns a stage that has failed with a {@link GatewayException}. */
+    public static <T> CompletionStage<T> failed(Category category, String text) {
+        return CompletableFuture.failedStage(new GatewayException(category, text));
     }
 
     /** Passes the end of a stage on to a future. */

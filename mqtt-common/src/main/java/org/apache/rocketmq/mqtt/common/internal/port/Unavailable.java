@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -15,7 +16,6 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +30,7 @@ public record Unavailable(String expected) implements Delays, Receipts, Replays,
 
     /** @param what in the plural */
     public <T> CompletionStage<T> refuse(String what) {
-        return CompletableFuture.failedStage(
-                new GatewayException(Category.REFUSED, what + " are not available (expected: " + expected + ")"));
+        return Stages.failed(Category.REFUSED, what + " are not available (expected: " + expected + ")");
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
@@ -29,16 +30,12 @@ public interface NamedQueues {
 
     private CompletionStage<Void> deleteAll(
             ClientDirectory sessions, ClientDirectory.Selection queues, @Nullable String after) {
-        return sessions.list(queues, after, 100).thenCompose(page -> {
-            CompletionStage<?> deleted = CompletableFuture.completedStage(null);
-            for (ClientDirectory.Entry each : page.entries()) {
-                deleted =
-                        deleted.thenCompose(earlier -> delete(Objects.requireNonNull(QueueIds.nameOf(each.client()))));
-            }
-            return deleted.thenCompose(all -> page.next() == null
-                    ? CompletableFuture.completedStage(null)
-                    : deleteAll(sessions, queues, page.next()));
-        });
+        return sessions.list(queues, after, 100)
+                .thenCompose(page -> Stages.inTurn(
+                                page.entries(), each -> delete(Objects.requireNonNull(QueueIds.nameOf(each.client()))))
+                        .thenCompose(all -> page.next() == null
+                                ? CompletableFuture.completedStage(null)
+                                : deleteAll(sessions, queues, page.next())));
     }
 
     /** @param waiting messages that no consumer has; a lower bound if they are many */

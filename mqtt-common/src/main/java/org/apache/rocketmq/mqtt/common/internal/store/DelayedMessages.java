@@ -20,7 +20,6 @@ import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,7 @@ public record DelayedMessages(
         String fault = SpecialTopics.faultOf(message.topic(), host);
         DelayedTopic delayed = DelayedTopic.parse(message.topic());
         if (fault != null || delayed == null) { // a will of an earlier release was never checked
-            return CompletableFuture.failedStage(new GatewayException(Category.REFUSED, "topic: " + fault));
+            return Stages.failed(Category.REFUSED, "topic: " + fault);
         }
         long now = host.millis();
         long dueAt = delayed.dueAtMillis(now);

@@ -317,8 +317,7 @@ public final class PublishStore {
     }
 
     private static CompletionStage<Void> connectionEnded(Message message) {
-        return CompletableFuture.failedStage(
-                new GatewayException(Category.UNWANTED, "topic=" + message.topic() + " the connection has ended"));
+        return Stages.failed(Category.UNWANTED, "topic=" + message.topic() + " the connection has ended");
     }
 
     /**

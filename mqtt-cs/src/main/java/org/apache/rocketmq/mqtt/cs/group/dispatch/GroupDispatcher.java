@@ -225,11 +225,6 @@ public final class GroupDispatcher {
                 .toList();
     }
 
-    /** To be called regularly: other queues may have freed memory. */
-    public void checkMemory() {
-        dispatchWaiting();
-    }
-
     /** The group's messages do not count for the gateway's memory from now on. */
     public void close() {
         isClosed = true;

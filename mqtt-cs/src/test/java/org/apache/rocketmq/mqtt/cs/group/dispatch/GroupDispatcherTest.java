@@ -409,7 +409,7 @@ final class GroupDispatcherTest {
         } else {
             acknowledge(first, slow);
         }
-        second.checkMemory();
+        second.dispatchWaiting();
         fill(second);
 
         assertThat(other.has).hasSize(4);

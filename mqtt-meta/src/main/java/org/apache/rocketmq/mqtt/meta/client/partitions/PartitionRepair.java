@@ -123,8 +123,7 @@ public record PartitionRepair(
                 .filter(partition -> partition > earlier)
                 .toList();
         if (later.isEmpty()) {
-            return CompletableFuture.failedStage(
-                    new GatewayException(Category.RETRY, "the cluster has got further metaGroups meanwhile"));
+            return Stages.failed(Category.RETRY, "the cluster has got further metaGroups meanwhile");
         }
         int home = later.get(later.size() - 1);
         return metaOf(home)

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.common.internal.host.SharedRequest;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Result;
@@ -62,8 +62,7 @@ public final class PartitionsInUse {
     /** Raises the epochs of all partitions to the highest, so that those of a client or topic grow when it moves. */
     private CompletionStage<Long> round(int number, boolean settles) {
         if (number > partitions.size()) {
-            return CompletableFuture.failedStage(
-                    new GatewayException(Category.RETRY, "the cluster uses more metaGroups than this gateway"));
+            return Stages.failed(Category.RETRY, "the cluster uses more metaGroups than this gateway");
         }
         return divide(number, false, 0).thenCompose(before -> {
             int most = before.stream().mapToInt(Result.Divided::groups).max().orElseThrow();

@@ -78,13 +78,10 @@ public final class RetainedOfPartitions implements RetainedStore, RetainedOrder.
     private CompletionStage<Put> moveAndPut(Message message, Origin origin, @Nullable Precedence precedence) {
         int count = inUse.count();
         List<Integer> homes = Homes.upTo(message.topic().value(), count);
-        CompletionStage<Void> arrived = CompletableFuture.completedStage(null);
-        for (int earlier : homes.subList(0, homes.size() - 1)) {
-            arrived = arrived.thenCompose(
-                            before -> move(earlier, new Query.FindLeavingRetained(message.topic()), count))
-                    .thenApply(next -> null);
-        }
-        return arrived.thenCompose(done ->
+        return Stages.inTurn(
+                        homes.subList(0, homes.size() - 1),
+                        earlier -> move(earlier, new Query.FindLeavingRetained(message.topic()), count))
+                .thenCompose(done ->
                         partitions.get(homes.get(homes.size() - 1)).retained().send(message, origin, precedence))
                 .thenCompose(result -> result instanceof Result.Elsewhere elsewhere
                         ? inUse.use(elsewhere.groups()).thenCompose(known -> moveAndPut(message, origin, precedence))

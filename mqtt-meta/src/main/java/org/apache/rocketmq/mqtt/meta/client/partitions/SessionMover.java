@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Meters;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.client.lease.NodeLease;
 import org.apache.rocketmq.mqtt.meta.client.lease.Outcome;
@@ -54,8 +54,7 @@ public final class SessionMover {
     private CompletionStage<Outcome> attempt(ClientId client, Command claim, BooleanSupplier isWanted, int number) {
         // One partition may have the next run already, but its claims would be taken for lost.
         if (!lease.isHeld() || number > MAX_ATTEMPTS || !isWanted.getAsBoolean()) {
-            return CompletableFuture.failedStage(
-                    new GatewayException(Category.RETRY, client + " cannot be claimed now"));
+            return Stages.failed(Category.RETRY, client + " cannot be claimed now");
         }
         return find(client, claim, isWanted)
                 .thenCompose(outcome -> outcome.map(CompletableFuture::completedStage)

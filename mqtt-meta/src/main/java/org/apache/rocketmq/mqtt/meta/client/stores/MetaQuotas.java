@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -90,8 +91,8 @@ public record MetaQuotas(MetaOperations meta, MetaNodes nodes) implements Quotas
     private CompletionStage<Quotas.Page> list(Query.ListQuotas query) {
         String after = query.after();
         if (after != null && (after.length() % 2 != 0 || !after.matches("[0-9a-f]+"))) {
-            return CompletableFuture.failedStage(new GatewayException(
-                    GatewayException.Category.REFUSED, "after: not a page (expected: next of the page before)"));
+            return Stages.failed(
+                    GatewayException.Category.REFUSED, "after: not a page (expected: next of the page before)");
         }
         return meta.ask(query).thenApply(answer -> ((Answer.QuotaPage) answer).page());
     }

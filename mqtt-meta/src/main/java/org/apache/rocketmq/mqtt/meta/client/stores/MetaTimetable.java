@@ -4,12 +4,11 @@ package org.apache.rocketmq.mqtt.meta.client.stores;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.client.lease.MetaNodes;
 import org.apache.rocketmq.mqtt.meta.client.lease.Outcome;
@@ -49,8 +48,7 @@ public record MetaTimetable(String name, MetaOperations meta, MetaNodes nodes, L
     @Override
     public CompletionStage<Page> list(Selection selection, @Nullable String after, int most) {
         if (after != null && !after.matches("[0-9a-f]{32}")) {
-            return CompletableFuture.failedStage(
-                    new GatewayException(Category.REFUSED, "after: not a page (expected: next of the page before)"));
+            return Stages.failed(Category.REFUSED, "after: not a page (expected: next of the page before)");
         }
         return ask(new Query.ListTimed(name, selection, after, most));
     }
