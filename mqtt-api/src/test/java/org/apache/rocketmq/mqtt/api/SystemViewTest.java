@@ -69,8 +69,8 @@ final class SystemViewTest extends TwoGateways {
         two.clients.connect("y", "u");
         two.api.recordFigures().toCompletableFuture().join();
 
-        for (String period : List.of("hour", "day", "week")) {
-            JsonObject chart = one.get("/charts?period=" + period, "ChartPage");
+        for (String query : List.of("", "?period=hour", "?period=day", "?period=week")) {
+            JsonObject chart = one.get("/charts" + query, "ChartPage");
             assertThat(chart.get("items").toString())
                     .contains("\"connections\":2.0", "\"backlog\":6.0", "\"storeMillis\":2.5");
             assertThat(chart.getAsJsonArray("marks")).hasSize(2);
