@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.launcher.process.Commands;
 import org.apache.rocketmq.mqtt.launcher.users.UsersFile;
 import org.junit.jupiter.api.Test;
@@ -39,7 +41,7 @@ final class CommandsOfScriptsTest {
     void userNameIsNoFileOfArgumentsAndTheLastFileApplies() throws IOException {
         Path users = home.resolve("users");
         String name = "@" + Files.writeString(home.resolve("arguments"), "bob");
-        new UsersFile(users).put(name, new byte[] {1});
+        new UsersFile(users).put(name, PasswordHash.of(Host.system(), new byte[] {1}));
 
         assertThat(Commands.run(new PasswdMain(), "-f", "unused", "-f", users.toString(), name, "-d"))
                 .isZero();

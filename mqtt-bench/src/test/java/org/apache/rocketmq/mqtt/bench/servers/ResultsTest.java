@@ -128,7 +128,7 @@ class ResultsTest {
         measure(new Row(Workload.TELEMETRY, Figure.PULLS, State.RUNNING), GATEWAY, 0, 0.05, 0.1);
         assertThat(CostTable.of(results).lines().skip(3))
                 .containsExactly(
-                        "| telemetry | this gateway, broker 5.5.0 | 200 µs (100–300) | – | – | 0.050 (0–0.10) | – | – | – |");
+                        "| telemetry | this gateway, broker 5.5.0 | 200 µs (100–300) | – | – | 0.050 (0–0.10) | – | – | – | – | – | – |");
         assertThat(Table.of(results)).doesNotContain("telemetry");
     }
 

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
@@ -66,6 +67,34 @@ final class MetaStateMachineTest {
 
             assertThat(snapshots.latestIndex()).isEqualTo(snapshot);
             assertThat(failures).isEmpty();
+        }
+    }
+
+    @Test
+    void listsTheSnapshotsOnlyAfterANewOne() throws IOException {
+        SnapshotRetentionPolicy two = new SnapshotRetentionPolicy() {
+            @Override
+            public int getNumSnapshotsRetained() {
+                return 2;
+            }
+        };
+        Path folder = directory.resolve("snapshots");
+        try (ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
+                MetaStateMachine machine = machine(scheduler)) {
+            SnapshotStorage snapshots = (SnapshotStorage) machine.getStateMachineStorage();
+            snapshots.open(folder);
+            machine.getLifeCycle().startAndTransition(machine::open);
+            for (long index = 5_000; index <= 15_000; index += 5_000) {
+                configure(machine, index - 1, 3, 2);
+                configure(machine, index, 0, 2);
+                snapshots.cleanupOldSnapshots(two);
+            }
+            assertThat(folder.toFile().list()).containsExactlyInAnyOrder("checkpoint.1_10000", "checkpoint.1_15000");
+
+            Path unseen = Files.createDirectory(folder.resolve("checkpoint.1_1"));
+            snapshots.cleanupOldSnapshots(two);
+
+            assertThat(unseen).exists();
         }
     }
 
