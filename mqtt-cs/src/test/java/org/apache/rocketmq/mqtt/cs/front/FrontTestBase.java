@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
@@ -26,7 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 
 /** A front with one event loop before {@link EchoGateway}s. No buffer may remain after a test. */
 abstract class FrontTestBase {
-    static final LinkSecurity SECRET = new LinkSecurity("a secret of the fronts", null);
+    // A test in another process can get the port of a stopped gateway, and must not accept its front.
+    static final LinkSecurity SECRET = new LinkSecurity(UUID.randomUUID().toString(), null);
 
     final CountingMeters meters = new CountingMeters();
     final ConnectSettings.Builder settings = ConnectSettings.builder();
