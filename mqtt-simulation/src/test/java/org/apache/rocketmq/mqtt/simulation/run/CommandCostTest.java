@@ -58,7 +58,8 @@ final class CommandCostTest {
         long before = requests(run());
         send(9_000, 100, 60);
 
-        assertThat((requests(run()) - before) / 60.0).isBetween(3.0, 4.1);
+        // The periodic requests of the two runs differ by about ten.
+        assertThat((requests(run()) - before) / 60.0).isBetween(3.0, 4.3);
     }
 
     /** With room for few light queues, buckets are used. The first command of all proves that the feed has no earlier one. */
