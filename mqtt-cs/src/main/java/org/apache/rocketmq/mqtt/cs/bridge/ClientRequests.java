@@ -136,7 +136,7 @@ final class ClientRequests {
             write(unsent.remove(), needsId ? nextId() : 0);
         }
         if (!isStopped && pings.isEmpty() && !beforeNextPing.isEmpty()) {
-            ping();
+            writePing();
         }
         channel.flush();
     }
@@ -153,7 +153,11 @@ final class ClientRequests {
         ChannelFuture written = channel.write(packet);
         if (id != 0) {
             inFlight.put(id, next);
-        } else if (message.retain() || message.qos() != Qos.AT_MOST_ONCE) {
+        } else if (message.retain()) {
+            // At once, or a later write at the server would come before the answer, and count as the earlier one.
+            beforeNextPing.add(next);
+            writePing();
+        } else if (message.qos() != Qos.AT_MOST_ONCE) {
             beforeNextPing.add(next);
         } else {
             written.addListener(done -> {
@@ -165,9 +169,14 @@ final class ClientRequests {
     }
 
     void ping() {
+        writePing();
+        channel.flush();
+    }
+
+    private void writePing() {
         pings.add(beforeNextPing);
         beforeNextPing = new ArrayList<>();
-        channel.writeAndFlush(ClientPackets.ping());
+        channel.write(ClientPackets.ping());
     }
 
     /** Returns false if the packet is no answer. */
