@@ -103,6 +103,11 @@
       <allow pkg="com.google.common.cache"/>
     </subpackage>
 
+    <!-- What is remembered of other gateways is limited. -->
+    <subpackage name="peer">
+      <allow pkg="com.google.common.cache"/>
+    </subpackage>
+
     <!-- Event loops own the state of the sends. -->
     <subpackage name="send">
       <allow pkg="io.netty.util.concurrent"/>
