@@ -72,7 +72,7 @@ record Commands(
             process.environment().put("MQTT_ACL_FILE", rules.toString());
             process.environment().put("MQTT_AMQP_PORT", Integer.toString(layout.port(Port.AMQP)));
         }
-        if (node.role() == Role.GATEWAY && stage != Stage.FORMER) {
+        if (node.role() == Role.GATEWAY && (stage != Stage.FORMER || programs.formerHoldsWillsBack())) {
             // The checks expect each will at once, while the shipped conf/ holds those of a planned stop back.
             process.environment().put("MQTT_DRAIN_WILL_DELAY_SECONDS", "0");
         }

@@ -75,10 +75,12 @@ class CommandsTest {
         Files.createFile(Files.createDirectory(former.resolve("lib")).resolve("mqtt-amqp-2.0.0-SNAPSHOT.jar"));
 
         assertThat(programs.formerRelease()).isEqualTo("9dc8cae3");
+        assertThat(programs.formerHoldsWillsBack()).isFalse();
 
         Files.move(former.resolve("lib/mqtt-amqp-2.0.0-SNAPSHOT.jar"), former.resolve("lib/mqtt-amqp-2.0.0.jar"));
 
         assertThat(programs.formerRelease()).isEqualTo("2.0.0");
+        assertThat(programs.formerHoldsWillsBack()).isTrue();
         assertThat(programs.haveFeatures()).isTrue();
     }
 
