@@ -11,7 +11,7 @@ Measures the figures of docs/reference/benchmarks.md, in about half an hour on t
 to FOLDER/figures.md and the chart to FOLDER/figures.svg. The same command continues an interrupted run: it skips the parts that
 have finished. To repeat a part, delete its folder. RocketMQ opens its port for replication on all addresses of the host.
 
-  --parts LIST       some of fleet,service,clients,amqp,front,heap,kill
+  --parts LIST       some of storm,service,fleet,clients,amqp,front,heap,kill
   --rounds N         turns of each server with each work (3)
   --rocketmq BROKER  the version (5.5.0) or lib/ of a release, for the comparisons; front and kill use that of the distribution
   --trial            tiny sizes, to see that all parts run; the figures mean nothing
@@ -31,7 +31,7 @@ esac
 OUT=$1
 shift
 
-ALL=fleet,service,clients,amqp,front,heap,kill
+ALL=storm,service,fleet,clients,amqp,front,heap,kill
 PARTS=$ALL ROUNDS=3 BROKER=5.5.0 TRIAL=''
 while [ $# -gt 0 ]; do
     case $1 in
@@ -75,8 +75,9 @@ compare() {
 
 measure() {
     case $part in
+        storm) compare gateway,hivemq storm 1 1 ;;
+        service) compare gateway,sdk service-topic,service-p2p,service-topic-max 30 4 ;;
         fleet) compare gateway,hivemq commands-stored,commands-stored-max,qos2-stored,telemetry,backlog,fanout 45 4 ;;
-        service) compare gateway,sdk service-topic,service-topic-max 30 4 ;;
         clients) compare gateway,hivemq,rabbitmq,mosquitto pairs,inflight,connect 30 2 ;;
         amqp) compare gateway,rabbitmq amqp1 80 3 ;;
         heap) compare gateway heap 0 1 1 ;;

@@ -26,13 +26,15 @@ record Comparison(String part, String heading, List<Server> servers, List<Line> 
                 case CONNACK_MEDIAN -> "median CONNACK in ms";
                 case CONNACK_P99 -> "p99 of the CONNACK in ms";
                 case TOTAL_TIME -> "processor time for a message in ms";
+                case FIRST_CONNECT, RETURN, RETURN_TO_COMMANDS -> "seconds until all are online";
+                case BYSTANDER -> "longest delay of a connected client in ms";
                 case DELIVERED, FETCHED -> "deliveries/s";
                 default -> throw new IllegalArgumentException(figure + " is not on the page");
             };
         }
 
         private double divisor() {
-            return figure.isTime() ? 1000 : 1;
+            return figure.isTime() ? Math.max(1000, figure.microsOfUnit()) : 1;
         }
     }
 
@@ -69,6 +71,7 @@ record Comparison(String part, String heading, List<Server> servers, List<Line> 
         }
     }
 
+    private static final String WAITING = "the same, and a command waits for each";
     private static final String COMMANDS = "1,000 messages/s to 3,000 devices with persistent sessions";
     private static final String QOS2 = "500 messages/s with QoS 2 to 500 such devices";
     private static final String SERVICE = "1,000 commands/s to 1,000 devices";
@@ -77,8 +80,30 @@ record Comparison(String part, String heading, List<Server> servers, List<Line> 
 
     static final List<Comparison> ALL = List.of(
             new Comparison(
+                    "storm",
+                    "A fleet that returns",
+                    List.of(Server.GATEWAY, Server.HIVEMQ),
+                    List.of(
+                            new Line("10,000 new devices connect", Workload.STORM, Figure.FIRST_CONNECT, false),
+                            new Line("all links break, and all return", Workload.STORM, Figure.RETURN, false),
+                            new Line(WAITING, Workload.STORM, Figure.RETURN_TO_COMMANDS, true),
+                            new Line(WAITING, Workload.STORM, Figure.BYSTANDER, false))),
+            new Comparison(
+                    "service",
+                    "A service",
+                    List.of(Server.GATEWAY, Server.ROCKETMQ),
+                    List.of(
+                            new Line(SERVICE, Workload.SERVICE_TOPIC, Figure.MEDIAN, false),
+                            new Line(SERVICE, Workload.SERVICE_TOPIC, Figure.P99, true),
+                            new Line("the same to their client IDs (`p2p`)", Workload.SERVICE_P2P, Figure.P99, false),
+                            new Line(
+                                    "highest rate of 16 threads",
+                                    Workload.SERVICE_TOPIC_MAX,
+                                    Figure.DELIVERED,
+                                    false))),
+            new Comparison(
                     "fleet",
-                    "A fleet",
+                    "Messages of devices",
                     List.of(Server.GATEWAY, Server.HIVEMQ),
                     List.of(
                             new Line(COMMANDS, Workload.COMMANDS_STORED, Figure.MEDIAN, true),
@@ -102,18 +127,6 @@ record Comparison(String part, String heading, List<Server> servers, List<Line> 
                                     Figure.FETCHED,
                                     false),
                             new Line("1 publisher to 500 subscribers", Workload.FANOUT, Figure.DELIVERED, true))),
-            new Comparison(
-                    "service",
-                    "A service",
-                    List.of(Server.GATEWAY, Server.ROCKETMQ),
-                    List.of(
-                            new Line(SERVICE, Workload.SERVICE_TOPIC, Figure.MEDIAN, false),
-                            new Line(SERVICE, Workload.SERVICE_TOPIC, Figure.P99, false),
-                            new Line(
-                                    "highest rate of 16 threads",
-                                    Workload.SERVICE_TOPIC_MAX,
-                                    Figure.DELIVERED,
-                                    false))),
             new Comparison(
                     "clients",
                     "Few clients, and connects",

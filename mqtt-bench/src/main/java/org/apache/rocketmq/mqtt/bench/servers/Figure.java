@@ -15,6 +15,10 @@ enum Figure {
     DELIVERED("delivered", "rate", "", "received_per_second"),
     ACKNOWLEDGED("acknowledged", "rate", "", "acknowledged_per_second"),
     FETCHED("delivered", "phases", "drained", "messages_per_second"),
+    FIRST_CONNECT("new devices, until all are online", "phases", "first", "seconds"),
+    RETURN("their return", "phases", "return", "seconds"),
+    RETURN_TO_COMMANDS("their return, each to a command", "phases", "waiting", "seconds"),
+    BYSTANDER("longest delay of a connected client meanwhile", "phases", "waiting", "bystander_longest_ms"),
     HEAP("live heap for a device", "heap", "", "bytes_per_connection"),
     OUT_OF_ORDER("out of order", "order", "", "out_of_order"),
     TOTAL_TIME("processor time for a message, with RocketMQ", "server", "", "total_cpu_per_message_us"),
@@ -62,7 +66,7 @@ enum Figure {
 
     /** In microseconds, per second, per message, in bytes, or a count. */
     double in(Report report) {
-        return report.number(table, row, column);
+        return report.number(table, row, column) * (isTime() ? microsOfUnit() : 1);
     }
 
     boolean isIn(Report report) {
@@ -71,7 +75,12 @@ enum Figure {
 
     /** Whether a lower value is better. */
     boolean isTime() {
-        return column.endsWith("_us");
+        return column.endsWith("_us") || column.endsWith("_ms") || column.equals("seconds");
+    }
+
+    /** How many microseconds the unit of its column has. */
+    long microsOfUnit() {
+        return column.equals("seconds") ? 1_000_000 : column.endsWith("_ms") ? 1000 : 1;
     }
 
     /** Whether it tells the speed of all servers alike. The gateway's processor time lacks that of its broker. */

@@ -173,7 +173,17 @@ enum Workload {
             "connections --n 10000* --rate 1000* --hold 5 --keep-alive 300",
             Workload.NO_DEVICES,
             Figure.CONNACK_MEDIAN,
-            Figure.CONNACK_P99);
+            Figure.CONNACK_P99),
+
+    // The last, because its sessions and retained messages stay in the server.
+    STORM(
+            "storm: 10,000 devices with stored sessions and retained wills connect within 2 s",
+            "storm --n 10000* --phases first,return,waiting",
+            Workload.NO_DEVICES,
+            Figure.FIRST_CONNECT,
+            Figure.RETURN,
+            Figure.RETURN_TO_COMMANDS,
+            Figure.BYSTANDER);
 
     /** Names for several kinds of work. */
     static final List<String> GROUPS = List.of("fleet", "service", "suite");
@@ -257,10 +267,10 @@ enum Workload {
     /**
      * The words of the command, with these times unless its length is a number of messages or clients.
      *
-     * @param scalePercent of the clients and rates of the work in {@link #GROUPS}
+     * @param scalePercent of the clients and rates of the work in {@link #GROUPS}, and of the storm
      */
     List<String> arguments(Server server, int leadSeconds, int seconds, int scalePercent) {
-        boolean isCounted = mqtt.startsWith("drain") || mqtt.startsWith("connections");
+        boolean isCounted = mqtt.startsWith("drain") || mqtt.startsWith("connections") || this == STORM;
         int lead = group().isEmpty() ? leadSeconds : Math.max(leadSeconds, GROUP_LEAD_SECONDS);
         String times = isCounted ? "" : " --warmup " + lead + " --seconds " + seconds;
         return Stream.of((command(server) + times).split(" ", -1))

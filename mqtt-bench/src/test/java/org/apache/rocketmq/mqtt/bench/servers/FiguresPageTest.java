@@ -51,8 +51,21 @@ final class FiguresPageTest {
                         .parse(chart.toFile())
                         .getDocumentElement()
                         .getTextContent())
-                .contains("A fleet", "lower is better", "8.0", "0.80", "failed");
+                .contains("Messages of devices", "lower is better", "8.0", "0.80", "failed");
         assertThat(chart).content().contains("width='285'", "width='29'");
+    }
+
+    @Test
+    void showsTheTimesOfAStormInSeconds() throws Exception {
+        Report storm = new Report("storm");
+        storm.row("phases", "phase", "waiting", "seconds", 7.5, "bystander_longest_ms", 320L);
+        finished(
+                "storm",
+                "measurements.csv",
+                "1,GATEWAY,STORM,RETURN_TO_COMMANDS,RUNNING," + Figure.RETURN_TO_COMMANDS.in(storm) + ",5.5.0\n"
+                        + "1,GATEWAY,STORM,BYSTANDER,RUNNING," + Figure.BYSTANDER.in(storm) + ",5.5.0\n");
+
+        assertThat(page()).contains("| seconds until all are online | **7.5** ", " client in ms | 320 ");
     }
 
     @Test
