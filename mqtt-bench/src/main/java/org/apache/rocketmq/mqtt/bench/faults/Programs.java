@@ -52,7 +52,9 @@ record Programs(Path distribution, Optional<Path> former, Optional<Path> rocketm
 
     /** Whether it is 2.0.0 or later. The {@code conf/} of earlier ones has no {@code drainWillDelaySeconds}. */
     boolean formerHoldsWillsBack() {
-        return formerVersion().filter(version -> !version.equals("2.0.0-SNAPSHOT")).isPresent();
+        return formerVersion()
+                .filter(version -> !version.equals("2.0.0-SNAPSHOT"))
+                .isPresent();
     }
 
     /** The version in the name of the AMQP module, which d44a9946 lacks. */
