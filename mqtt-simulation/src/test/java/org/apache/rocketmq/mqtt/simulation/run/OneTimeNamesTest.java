@@ -54,6 +54,7 @@ final class OneTimeNamesTest {
             "RecentBursts.bursts",
             "RecentChanges.changes",
             "Latest.entries", // of StoredReferences
+            "Shared.serials", // of PublishHistory, with the limit of its brokers
             "TopicActivity.topics",
             "TopicDirectory.missing",
             "table changes",
