@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,7 @@ import org.apache.rocketmq.remoting.common.TlsMode;
 import org.apache.rocketmq.remoting.netty.TlsSystemConfig;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.body.BrokerMemberGroup;
+import org.apache.rocketmq.store.StoreStatsService;
 import org.apache.rocketmq.store.config.StorePathConfigHelper;
 import org.jspecify.annotations.Nullable;
 
@@ -48,8 +50,8 @@ public final class EmbeddedRocketMq implements AutoCloseable {
     }
 
     /**
-     * Returns when all stored messages are in their light queues and the name server knows the broker, so that clients
-     * can send. After a failure, threads of RocketMQ may keep running.
+     * Returns when all stored messages are in their light queues, the name server knows the broker, and the broker
+     * answers all requests. After a failure, threads of RocketMQ may keep running.
      *
      * @throws EmbeddedStartException if a port is in use, the data folder is not usable, or a property is wrong
      */
@@ -74,7 +76,7 @@ public final class EmbeddedRocketMq implements AutoCloseable {
             }
             BrokerController broker = startBroker(settings, nameServer, library);
             EmbeddedRocketMq both = new EmbeddedRocketMq(nameServer, broker);
-            both.awaitRegistration();
+            both.awaitReady();
             return both;
         } catch (Exception e) {
             EmbeddedStartException failure = failed("broker", e);
@@ -206,15 +208,26 @@ public final class EmbeddedRocketMq implements AutoCloseable {
     }
 
     /** Registers again until it works, since RocketMQ itself would wait for 10 s after a failure. */
-    private void awaitRegistration() {
+    private void awaitReady() {
         long deadline = System.nanoTime() + REGISTRATION_LIMIT.toNanos();
-        while (!isRegistered()) {
+        while (!tellsRuntimeInfo() || !isRegistered()) {
             if (System.nanoTime() - deadline > 0) {
                 close();
                 throw new EmbeddedStartException("the broker did not register within " + REGISTRATION_LIMIT);
             }
             broker.registerBrokerAll(true, false, true);
             LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+        }
+    }
+
+    /** Gateways ask for it first. A broker refuses until it has sampled its figures, which takes a second by itself. */
+    private boolean tellsRuntimeInfo() {
+        StoreStatsService figures = broker.getMessageStore().getStoreStatsService();
+        try {
+            return !figures.getRuntimeInfo().isEmpty();
+        } catch (NoSuchElementException noSample) {
+            figures.wakeup();
+            return false;
         }
     }
 

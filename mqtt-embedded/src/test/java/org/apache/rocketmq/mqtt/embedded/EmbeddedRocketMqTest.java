@@ -64,6 +64,7 @@ final class EmbeddedRocketMqTest {
 
         EmbeddedRocketMq second = EmbeddedRocketMq.start(samePorts);
         try (LightQueueClient client = new LightQueueClient(second, "Kept")) {
+            assertThat(client.runtimeInfo(second.brokerAddr())).containsKey("commitLogMaxOffset");
             assertThat(second.namesrvAddr()).isEqualTo(first.namesrvAddr());
             assertThat(second.brokerAddr()).isEqualTo(first.brokerAddr());
             assertThat(client.readFirst("%LMQ%Kept%a").getBody()).isEqualTo("before".getBytes(UTF_8));

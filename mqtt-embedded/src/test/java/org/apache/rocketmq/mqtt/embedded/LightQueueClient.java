@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.embedded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
+import java.util.Map;
 import org.apache.rocketmq.client.consumer.DefaultMQPullConsumer;
 import org.apache.rocketmq.client.consumer.PullResult;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -49,6 +50,15 @@ final class LightQueueClient implements AutoCloseable {
                 .getMQClientAPIImpl()
                 .getBrokerConfig(address, 10_000)
                 .getProperty(key, "");
+    }
+
+    Map<String, String> runtimeInfo(String address) throws Exception {
+        return consumer.getDefaultMQPullConsumerImpl()
+                .getRebalanceImpl()
+                .getmQClientFactory()
+                .getMQClientAPIImpl()
+                .getBrokerRuntimeInfo(address, 10_000)
+                .getTable();
     }
 
     /** The first message of a light queue, waited for at the broker. */

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.ds.broker.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -29,11 +28,7 @@ final class ClusterInspectionTest {
             assertThat(servers)
                     .containsExactly(new Server("DefaultCluster", rocketMq.brokerName(), 0, rocketMq.brokerAddr()));
 
-            BrokerFacts facts = await("a broker refuses its runtime info in its first second")
-                    .atMost(20, TimeUnit.SECONDS)
-                    .until(
-                            () -> done(cluster.facts(servers.get(0))),
-                            found -> found.release().isPresent());
+            BrokerFacts facts = done(cluster.facts(servers.get(0)));
 
             assertThat(facts.versionText()).isEqualTo("5.5.0");
             assertThat(facts.isOn("enableLmq")).isTrue();
