@@ -149,6 +149,9 @@ public final class FakePorts {
     public boolean endsAreUnknown;
 
     public boolean brokersHaveFailed;
+
+    /** False for a gateway that has not reached the broker since its start. */
+    public boolean knowsLogEnds = true;
     /** What a broker told that was silent; null if none was. */
     public @Nullable StartPoint toldEnds;
 
@@ -514,7 +517,9 @@ public final class FakePorts {
 
         @Override
         public CompletionStage<StartPoint> startPoint(TopicFilter filter) {
-            return starts.pass(() -> store.startPoint(filter));
+            return starts.pass(() -> knowsLogEnds
+                    ? store.startPoint(filter)
+                    : CompletableFuture.completedStage(new StartPoint(Map.of("broker-0", 0L))));
         }
 
         @Override

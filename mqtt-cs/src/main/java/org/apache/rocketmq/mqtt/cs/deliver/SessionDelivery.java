@@ -181,7 +181,7 @@ public final class SessionDelivery {
         }
     }
 
-    /** The resumed subscriptions skip the messages that earlier connections were sent beyond their positions. */
+    /** Resumed subscriptions skip what earlier connections were sent beyond their positions. New ones start behind it. */
     public void skipSent(SessionState state) {
         Set<QueueName> used = new HashSet<>(state.sentAhead().keySet());
         for (Delivery delivery : state.inflight()) {
@@ -190,9 +190,12 @@ public final class SessionDelivery {
             }
         }
         for (QueueSubscription subscription : subscriptions) {
+            merges.sentEarlier(state.positions().getOrDefault(subscription.queue, StartPoint.EARLIEST));
             if (used.contains(subscription.queue)) {
-                state.sentAhead(subscription.queue)
-                        .forEach((broker, sent) -> sent.forEach(subscription.at(broker)::sentAlready));
+                state.sentAhead(subscription.queue).forEach((broker, sent) -> {
+                    sent.forEach(subscription.at(broker)::sentAlready);
+                    sent.forEach(position -> merges.sentEarlier(broker, position + 1));
+                });
             }
         }
     }

@@ -37,6 +37,9 @@ final class SessionMerges {
     /** Whether each broker that is still being asked for a backlog has its merge. */
     private boolean knowsAllBacklogs;
 
+    /** The log positions behind all that earlier connections were sent. */
+    private StartPoint sentEarlier = StartPoint.EARLIEST;
+
     /** @param onNothingNew called when a queue turns out to have no messages, which no delivery would show */
     SessionMerges(
             DeliveryContext context,
@@ -106,12 +109,30 @@ final class SessionMerges {
     /** See {@link SessionDelivery#behindSent}. */
     StartPoint behindSent(StartPoint from) {
         StartPoint behind = from;
-        for (BrokerMerge merge : merges) {
-            if (merge.sentEnd > from.at(merge.broker)) {
-                behind = behind.with(merge.broker, merge.sentEnd);
+        for (String broker : from.marks().keySet()) {
+            if (context.loop.queues.hasFailed(broker)) { // otherwise it has just told the end of its log
+                behind = atLeast(behind, broker, sentEarlier.at(broker));
             }
         }
+        for (BrokerMerge merge : merges) {
+            behind = atLeast(behind, merge.broker, merge.sentEnd);
+        }
         return behind;
+    }
+
+    /** An earlier connection has reached this position in one of the queues. */
+    void sentEarlier(StartPoint position) {
+        StartPoint known = sentEarlier;
+        sentEarlier = position; // most sessions need no object of their own
+        known.marks().forEach(this::sentEarlier);
+    }
+
+    void sentEarlier(String broker, long end) {
+        sentEarlier = atLeast(sentEarlier, broker, end);
+    }
+
+    private static StartPoint atLeast(StartPoint point, String broker, long position) {
+        return position > point.at(broker) ? point.with(broker, position) : point;
     }
 
     void qosChanged() {

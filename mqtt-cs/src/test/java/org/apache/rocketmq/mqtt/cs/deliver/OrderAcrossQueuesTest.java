@@ -334,6 +334,28 @@ final class OrderAcrossQueuesTest {
         assertThat(client.received()).containsExactly("PUBLISH q1 id=1 c/1 both", "PUBLISH q0 c/2 one");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewFilterRepeatsNothingOfAnEarlierConnectionWhileTheBrokerIsAway(boolean isAcknowledged) {
+        gateway.connect("other").subscribe("c/1", 0);
+        client.subscribe("c/#", 1);
+        gateway.store("c/1", "old", 1);
+        if (isAcknowledged) {
+            client.send(pubAck(1));
+        }
+        client.drop();
+        fakes.brokersHaveFailed = true;
+        fakes.knowsLogEnds = false;
+        client = connect();
+        client.ignore();
+
+        client.send(Bytes.subscribe(1, "c/1", 1));
+        gateway.store("c/1", "new", 1);
+
+        assertThat(client.received())
+                .containsExactly("SUBACK 1 [1]", "PUBLISH q1 id=" + (isAcknowledged ? 1 : 2) + " c/1 new");
+    }
+
     /** Returns the log position of the message. */
     private long makeRoomForAMessageThatOneFilterMustFetch(List<String> both, String behind) {
         both.forEach(filter -> client.subscribe(filter, 2));
