@@ -128,7 +128,7 @@ public record Request(
         }
     }
 
-    /** Returns the constant whose name in lower case is the text. */
+    /** Finds an enum constant by its name in lower case. */
     public static <E extends Enum<E>> Optional<E> constant(E[] all, @Nullable String text) {
         return Stream.of(all)
                 .filter(each -> each.name().toLowerCase(Locale.ROOT).equals(text))

@@ -96,7 +96,7 @@ public interface AccessStore {
     /** Rows in {@link #ORDER}. Large values shorten a page, so only an empty page is the last. */
     CompletionStage<List<Row>> list(String kind, String prefix, String after, int most);
 
-    /** Adds all rows whose names have the prefix to the list, page by page. Writes in between may be missed. */
+    /** Reads the rows with a prefix into {@code rows}. It reads in pages, so it may miss a concurrent write. */
     default CompletionStage<List<Row>> listAll(String kind, String prefix, List<Row> rows) {
         return list(kind, prefix, rows.isEmpty() ? "" : rows.get(rows.size() - 1).name, MAX_NAMES)
                 .thenCompose(page ->
