@@ -19,9 +19,9 @@ final class SharedQueueReader {
 
     final QueueView view;
     final QueueWindow window;
+    final Owner owner;
 
     private final ReadProgress progress = new ReadProgress();
-    private final Owner owner;
     private final QueuePuller puller;
     private final FedEntries fed;
     private final Host host;

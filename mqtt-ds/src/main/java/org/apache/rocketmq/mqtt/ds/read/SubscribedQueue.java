@@ -226,7 +226,8 @@ final class SubscribedQueue {
 
     private boolean handOver(Offer offer) {
         Iterator<Subscriber> all = subscribers.iterator();
-        if (all.hasNext() && all.next().listener instanceof Offer.Taker only && !all.hasNext() && only.takesOffers()) {
+        Offer.Taker only = all.hasNext() ? Offer.Taker.of(all.next().listener) : null;
+        if (only != null && !all.hasNext() && only.takesOffers()) {
             only.onOffer(offer);
             return true;
         }

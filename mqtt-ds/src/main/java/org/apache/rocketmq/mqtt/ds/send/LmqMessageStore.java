@@ -14,7 +14,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.HeldSends;
-import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.store.RouteCheck;
 import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.store.SpecialTopics;
@@ -213,12 +212,13 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
 
     @Override
     public CompletionStage<Void> appendOnce(Message message, String key, boolean mayBeStored, BooleanSupplier permit) {
-        PublishHistory history = permit instanceof PublishStore.Attempt attempt ? attempt.history() : null;
+        Once once = new Once(key, mayBeStored, permit);
+        PublishHistory history = once.history();
         // A receipt needs a session that has recorded the message.
         boolean getsSerial = !mayBeStored && message.properties().receipt() == null && formats.hasSerials();
         return append(
                 history != null && getsSerial ? message.withSerial(history.nextSerial(message.topic(), key)) : message,
-                new Once(key, mayBeStored, permit),
+                once,
                 history);
     }
 

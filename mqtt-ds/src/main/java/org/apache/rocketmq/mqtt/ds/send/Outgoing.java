@@ -14,9 +14,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.store.FirstWillAttempt;
+import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
@@ -31,8 +34,21 @@ final class Outgoing {
     /** A client's next gateway waits longer for this one, even if its lease has ended. */
     private static final long NEW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** For a message that must not be stored twice. The permit to store it is asked for before each send. */
+    /**
+     * For a message that must not be stored twice. The permit to store it is asked for before each send. The public port
+     * has no other argument for what this gateway knows of an attempt, so only this record looks into the permit.
+     */
     record Once(String key, boolean mayBeStored, BooleanSupplier permit) {
+
+        @Nullable
+        PublishHistory history() {
+            return permit instanceof PublishStore.Attempt attempt ? attempt.history() : null;
+        }
+
+        /** See {@link FirstWillAttempt}. */
+        boolean isFirstOfWill() {
+            return permit instanceof FirstWillAttempt;
+        }
 
         Once withKey(String other) {
             return new Once(other, mayBeStored, permit);

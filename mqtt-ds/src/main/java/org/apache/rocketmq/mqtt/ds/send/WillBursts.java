@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.store.FirstWillAttempt;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
@@ -44,10 +43,7 @@ final class WillBursts {
     /** @return false if the message is no such will, or has to be stored alone */
     boolean offer(Publication publication) {
         Once once = publication.deduplication();
-        if (once == null
-                || !(once.permit() instanceof FirstWillAttempt)
-                || once.mayBeStored()
-                || publication.fitsNoBurst()) {
+        if (once == null || !once.isFirstOfWill() || once.mayBeStored() || publication.fitsNoBurst()) {
             return false;
         }
         String parent = publication.original().sender().parent();

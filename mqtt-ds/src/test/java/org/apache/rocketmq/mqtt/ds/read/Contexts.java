@@ -17,7 +17,6 @@ import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.fetch.LmqMeters;
 import org.apache.rocketmq.mqtt.ds.fetch.OtherQueues;
 import org.apache.rocketmq.mqtt.ds.fetch.SharedEntries;
-import org.assertj.core.util.introspection.FieldSupport;
 
 /** The context of readers on a gateway without peers. */
 final class Contexts {
@@ -28,8 +27,7 @@ final class Contexts {
 
     /** Waits for the steps that the reader has got. Its owner runs them later if another thread is at work. */
     static void awaitSteps(SharedQueueReader reader) {
-        Owner owner = FieldSupport.extraction().fieldValue("owner", Owner.class, reader);
-        assertThat(CompletableFuture.runAsync(() -> {}, owner)).succeedsWithin(Duration.ofSeconds(20));
+        assertThat(CompletableFuture.runAsync(() -> {}, reader.owner)).succeedsWithin(Duration.ofSeconds(20));
     }
 
     static QueueReaderContext of(

@@ -8,6 +8,8 @@ import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message of QoS 1 that a session may send before the gateway can read it from its light queue. See ADR 019.
@@ -64,6 +66,11 @@ public record Offer(
 
     /** A listener of a light queue that may take offers. Any thread. */
     public interface Taker {
+
+        /** Null for a listener that is no session, or knows only the public port. */
+        static @Nullable Taker of(QueueListener listener) {
+            return listener instanceof Taker taker ? taker : null;
+        }
 
         boolean takesOffers();
 
