@@ -18,6 +18,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import javax.net.ssl.SSLException;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.common.MQVersion;
@@ -308,7 +309,7 @@ public final class AsyncRemotingClient implements AutoCloseable {
     }
 
     private static String describe(String server, int code, Throwable cause) {
-        return server.equals(NAME_SERVER) && isUnconnected(cause)
+        return server.equals(NAME_SERVER) && isUnconnected(cause) && !(cause.getCause() instanceof SSLException)
                 ? "cannot connect to " + server
                 : "no answer from " + server + " to request " + code + ": " + GatewayException.plainText(cause);
     }

@@ -14,7 +14,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.OpenRequests.Pending;
 import org.apache.rocketmq.remoting.exception.RemotingConnectException;
 import org.apache.rocketmq.remoting.exception.RemotingSendRequestException;
@@ -94,9 +96,16 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             if (tls == null) {
                 onOpened(opened, connected.cause());
             } else {
-                tls.handshakeFuture().addListener(secured -> onOpened(opened, secured.cause()));
+                tls.handshakeFuture()
+                        .addListener(secured -> onOpened(opened, secured.isSuccess() ? null : noTls(secured.cause())));
             }
         });
+    }
+
+    /** A server without TLS only closes the connection, so the cause alone would not name TLS. */
+    private static SSLException noTls(Throwable cause) {
+        return new SSLException("the TLS handshake failed: " + GatewayException.plainText(cause)
+                + " (expected: a server with TLS, and certificates that both sides trust)");
     }
 
     private void onOpened(Channel opened, @Nullable Throwable failure) {
