@@ -517,9 +517,8 @@ public final class FakePorts {
 
         @Override
         public CompletionStage<StartPoint> startPoint(TopicFilter filter) {
-            return starts.pass(() -> knowsLogEnds
-                    ? store.startPoint(filter)
-                    : CompletableFuture.completedStage(new StartPoint(Map.of("broker-0", 0L))));
+            return starts.pass(() ->
+                    knowsLogEnds ? store.startPoint(filter) : CompletableFuture.completedStage(StartPoint.EARLIEST));
         }
 
         @Override

@@ -109,8 +109,8 @@ final class SessionMerges {
     /** See {@link SessionDelivery#behindSent}. */
     StartPoint behindSent(StartPoint from) {
         StartPoint behind = from;
-        for (String broker : from.marks().keySet()) {
-            if (context.loop.queues.hasFailed(broker)) { // otherwise it has just told the end of its log
+        for (String broker : sentEarlier.marks().keySet()) {
+            if (context.loop.queues.hasFailed(broker)) { // its start point is then an old one, or none
                 behind = atLeast(behind, broker, sentEarlier.at(broker));
             }
         }
