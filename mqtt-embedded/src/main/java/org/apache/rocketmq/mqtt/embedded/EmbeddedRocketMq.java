@@ -213,7 +213,7 @@ public final class EmbeddedRocketMq implements AutoCloseable {
         while (!tellsRuntimeInfo() || !isRegistered()) {
             if (System.nanoTime() - deadline > 0) {
                 close();
-                throw new EmbeddedStartException("the broker did not register within " + REGISTRATION_LIMIT);
+                throw new EmbeddedStartException("the broker did not answer and register within " + REGISTRATION_LIMIT);
             }
             broker.registerBrokerAll(true, false, true);
             LockSupport.parkNanos(Duration.ofMillis(10).toNanos());

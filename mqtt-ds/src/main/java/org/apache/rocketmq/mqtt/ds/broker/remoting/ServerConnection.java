@@ -102,7 +102,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** A server without TLS only closes the connection, so the cause alone would not name TLS. */
+    /** Has no cause, because users see only the innermost text, and a server without TLS just closes the connection. */
     private static SSLException noTls(Throwable cause) {
         return new SSLException("the TLS handshake failed: " + GatewayException.plainText(cause)
                 + " (expected: a server with TLS, and certificates that both sides trust)");
