@@ -77,12 +77,12 @@ final class DataFormatTest {
         try (Metadata held = start("9dc8cae3")) {
             assertThat(Feature.values())
                     .filteredOn(each -> !held.nodes().allSupport(each))
-                    .containsExactly(Feature.FLEETS, Feature.FORMAT_5);
+                    .containsExactly(Feature.FLEETS, Feature.FORMAT_5, Feature.FORMAT_6);
         }
         assertThat(directory.resolve("group")).content().contains("format=3");
 
         start("none").close();
-        assertThat(directory.resolve("group")).content().contains("format=5");
+        assertThat(directory.resolve("group")).content().contains("format=6");
 
         try (Metadata tooLate = start("9dc8cae3")) {
             assertThat(Feature.values()).allMatch(tooLate.nodes()::allSupport);
@@ -95,7 +95,7 @@ final class DataFormatTest {
             try (Metadata held = start(compatibleWith)) {
                 assertThat(Feature.values())
                         .filteredOn(each -> !held.nodes().allSupport(each))
-                        .containsExactly(Feature.FORMAT_5);
+                        .containsExactly(Feature.FORMAT_5, Feature.FORMAT_6);
                 assertThat(held.sessions().storesKnownEntries()).isFalse();
             }
             assertThat(directory.resolve("group")).content().contains("format=4");
@@ -103,16 +103,29 @@ final class DataFormatTest {
     }
 
     @Test
+    void folderKeepsFormat5WhileNoGatewayAsksForMore() throws Exception {
+        for (String compatibleWith : List.of("2.1.0", "4", "5")) {
+            try (Metadata held = start(compatibleWith)) {
+                assertThat(Feature.values())
+                        .filteredOn(each -> !held.nodes().allSupport(each))
+                        .containsExactly(Feature.FORMAT_6);
+                assertThat(held.sessions().storesKnownEntries()).isTrue();
+            }
+            assertThat(directory.resolve("group")).content().contains("format=5");
+        }
+    }
+
+    @Test
     void folderOfALaterReleaseIsRefusedWithoutAChange() throws Exception {
         start("none").close();
         Path file = directory.resolve("group");
-        Files.writeString(file, Files.readString(file).replace("format=5", "format=6"));
+        Files.writeString(file, Files.readString(file).replace("format=6", "format=7"));
         Map<Path, Integer> before = contents();
 
         assertThatThrownBy(() -> new MetaMember(MetaSettings.alone(directory), Host.system()))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("format 6 of a later release (expected: at most 5)");
-        assertThatThrownBy(() -> MembershipAdmin.reset(separateMember())).hasMessageContaining("format 6");
+                .hasMessageContaining("format 7 of a later release (expected: at most 6)");
+        assertThatThrownBy(() -> MembershipAdmin.reset(separateMember())).hasMessageContaining("format 7");
 
         assertThat(contents()).isEqualTo(before);
     }

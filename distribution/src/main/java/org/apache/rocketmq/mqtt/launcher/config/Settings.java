@@ -299,7 +299,7 @@ public record Settings(
         }
         String release = checked.get(ClusterKeys.COMPATIBLE_WITH);
         if (Features.compatibleWith(release).isBeforeFormat4()) {
-            checked.fault(ClusterKeys.COMPATIBLE_WITH, release, "none or 4, because of metaGroups");
+            checked.fault(ClusterKeys.COMPATIBLE_WITH, release, "none, 4 or 5, because of metaGroups");
         }
     }
 

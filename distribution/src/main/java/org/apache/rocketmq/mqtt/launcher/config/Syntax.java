@@ -130,10 +130,10 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
 
     /** The format of this release restricts nothing, so it is read as {@code none}. */
     static Syntax<String> format() {
-        Syntax<String> earlier = oneOf("none", "4", "2.0.0", "3", "9dc8cae3", "2", "d44a9946");
+        Syntax<String> earlier = oneOf("none", "5", "2.1.0", "4", "2.0.0", "3", "9dc8cae3", "2", "d44a9946");
         return new Syntax<>(
-                "none, 2, 3, 4, 5, or a release in docs/operation/upgrade.md",
-                text -> earlier.parse(text.equals("5") || text.equals("2.1.0") ? "none" : text));
+                "none, 2, 3, 4, 5, 6, or a release in docs/operation/upgrade.md",
+                text -> earlier.parse(text.equals("6") || text.equals("2.2.0") ? "none" : text));
     }
 
     /** The equal word if case is ignored, or else the text itself. */

@@ -148,7 +148,7 @@ final class SettingsTest {
         assertThat(TestSettings.faults(() -> load(keys)))
                 .singleElement()
                 .asString()
-                .contains("none or 4, because of metaGroups");
+                .contains("none, 4 or 5, because of metaGroups");
         keys.put("MQTT_COMPATIBLE_WITH", "2.0.0");
         assertThat(load(keys).metadata().groups()).hasSize(3);
         keys.remove("MQTT_COMPATIBLE_WITH");

@@ -19,15 +19,21 @@ public final class DataFormat {
     /** A gateway with {@link Feature#FLEETS} has joined. Release 2.0.0 can read this. */
     public static final int WITH_FLEETS = 4;
 
-    /** A gateway with {@link Feature#FORMAT_5} has joined. */
-    public static final int NEWEST = 5;
+    /** A gateway with {@link Feature#FORMAT_5} has joined. Release 2.1.0 can read this. */
+    public static final int WITH_FORMAT_5 = 5;
+
+    /** A gateway with {@link Feature#FORMAT_6} has joined. */
+    public static final int NEWEST = 6;
 
     private DataFormat() {}
 
     /** The format that a gateway with these features needs. */
     static int neededFor(Set<String> features) {
-        if (features.contains(Feature.FORMAT_5.name())) {
+        if (features.contains(Feature.FORMAT_6.name())) {
             return NEWEST;
+        }
+        if (features.contains(Feature.FORMAT_5.name())) {
+            return WITH_FORMAT_5;
         }
         if (features.contains(Feature.FLEETS.name())) {
             return WITH_FLEETS;

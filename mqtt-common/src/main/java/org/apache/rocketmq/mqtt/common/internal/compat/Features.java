@@ -24,7 +24,7 @@ public record Features(Set<String> names) {
     }
 
     public Features ofNextFormat() {
-        return Stream.of("3", "4")
+        return Stream.of("3", "4", "5")
                 .map(Features::compatibleWith)
                 .filter(next -> next.names.size() > names.size())
                 .findFirst()

@@ -40,7 +40,9 @@ public enum Feature {
     /** The formats for large fleets: all that release 9dc8cae3 lacks. */
     FLEETS,
     /** All that release 2.0.0 lacks. A claim names the due wills of its client and adds its routes, and sessions store known entries. */
-    FORMAT_5;
+    FORMAT_5,
+    /** All that release 2.1.0 lacks. */
+    FORMAT_6;
 
     /** Why something is refused that needs a feature. */
     public static final String NOT_YET =
@@ -50,10 +52,11 @@ public enum Feature {
     public static Set<Feature> compatibleWith(String release) {
         return switch (release) {
             case "none" -> EnumSet.allOf(Feature.class);
+            case "5", "2.1.0" -> EnumSet.range(REFERENCES, FORMAT_5);
             case "4", "2.0.0" -> EnumSet.range(REFERENCES, FLEETS);
             case "3", "9dc8cae3" -> EnumSet.range(REFERENCES, PLANNED_RESTARTS);
             case "2", "d44a9946" -> EnumSet.noneOf(Feature.class);
-            default -> throw new IllegalArgumentException("release: " + release + " (expected: none, 2, 3 or 4)");
+            default -> throw new IllegalArgumentException("release: " + release + " (expected: none, 2, 3, 4 or 5)");
         };
     }
 }
