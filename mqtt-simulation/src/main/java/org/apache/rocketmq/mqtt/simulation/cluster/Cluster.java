@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.launcher.BrokerNetwork;
 import org.apache.rocketmq.mqtt.launcher.GatewayParts;
 import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.simulation.clients.Endpoints;
 import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
@@ -49,6 +50,7 @@ public final class Cluster {
 
     private final World world;
     private final Variant variant;
+    private final EarlierYears earlier;
     private final SimNetwork network;
     private final OptionalInt mostRoutes;
     private final Counts counts = new Counts();
@@ -77,6 +79,7 @@ public final class Cluster {
         mostRoutes = variant.mostRoutes();
         this.variant = variant;
         keys = new ClusterKeys(variant);
+        earlier = new EarlierYears(variant, world.startMillis());
         network = new SimNetwork(world);
         clients = world.newMachine("clients", "10.0.0.1");
         nameServer = world.newMachine("name-server", "10.0.0.2");
@@ -84,12 +87,13 @@ public final class Cluster {
         rocketMq = new RocketMq(world, network, nameServer);
         for (int i = 0; i < variant.brokers().size(); i++) {
             BrokerSetup setup = variant.brokers().get(i);
-            rocketMq.addBroker(brokerName(i), setup, machines(brokerName(i), 3 + i, setup.servers()));
+            rocketMq.addBroker(
+                    brokerName(i), setup, earlier.ofBroker(i), machines(brokerName(i), 3 + i, setup.servers()));
         }
         rocketMq.createTopic("a", TOPIC_QUEUES);
         rocketMq.createTopic("b", TOPIC_QUEUES);
         members = hasNodes() ? machines("gateway", 1, gatewayCount) : machines("member", 2, MEMBERS);
-        metadata = new MetaGroup(world, network, members, keys.ofMembers());
+        metadata = new MetaGroup(world, network, members, keys.ofMembers(), Homes.ROOT, earlier.ofRoot());
         groups.add(metadata);
         addGroups(variant.furtherGroups());
         List<Machine> machines = hasNodes() ? members : machines("gateway", 1, gatewayCount);
@@ -129,8 +133,11 @@ public final class Cluster {
     public void addBroker() {
         int index = rocketMq.brokers().size();
         BrokerSetup setup = variant.brokers().get(0);
-        BrokerGroup added =
-                rocketMq.addBroker(brokerName(index), setup, machines(brokerName(index), 3 + index, setup.servers()));
+        BrokerGroup added = rocketMq.addBroker(
+                brokerName(index),
+                setup,
+                earlier.ofBroker(index),
+                machines(brokerName(index), 3 + index, setup.servers()));
         added.createTopic("a", TOPIC_QUEUES);
         added.createTopic("b", TOPIC_QUEUES);
     }
@@ -144,7 +151,8 @@ public final class Cluster {
     /** Starts further groups of the metadata, which each gateway has from its next start on. */
     public void addGroups(int count) {
         for (int i = 0; i < count; i++) {
-            MetaGroup group = new MetaGroup(world, network, members, keys.ofMembers(), groups.size());
+            MetaGroup group =
+                    new MetaGroup(world, network, members, keys.ofMembers(), groups.size(), earlier.ofFurtherGroup());
             groups.add(group);
             groupListeners.forEach(listener -> listener.accept(group));
         }

@@ -64,7 +64,7 @@ final class ClusterKeys {
         set(shared, "pendingMemoryBytes", 2 * MEMORY_BYTES);
         set(shared, "maxUnansweredBytesOfNode", MEMORY_BYTES);
         variant.keys().forEach((key, value) -> {
-            if (!Variant.OWN_KEYS.contains(key)) {
+            if (!Variant.OWN_KEYS.contains(key) && !Age.isKey(key)) {
                 set(shared, key, value);
             }
         });

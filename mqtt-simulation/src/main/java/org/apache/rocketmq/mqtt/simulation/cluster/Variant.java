@@ -19,7 +19,7 @@ import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
 /**
  * How the cluster of a run is set up.
  *
- * @param keys the configuration keys that do not have their default
+ * @param keys the configuration keys that do not have their default, and each {@link Age}
  */
 public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys) {
     /** Not a key of the product: a limit of routes that makes the few clients a large fleet. */

@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Owns an address, two clocks and the processes that read them. All wall clocks agree at the start. */
 public final class Machine {
-    /** What a correct wall clock shows when a world starts. */
+    /** What a correct wall clock shows when a world starts, unless the world is old. */
     public static final long START_MILLIS =
             Instant.parse("2030-01-01T12:00:00Z").toEpochMilli();
 
@@ -28,8 +28,8 @@ public final class Machine {
         this.world = world;
         this.name = name;
         this.ip = ip;
-        this.nanosAtRateChange = world.random("clock " + name).nextLong(1L << 50);
-        this.wallOffset = START_MILLIS * 1_000_000 - nanosAtRateChange;
+        this.nanosAtRateChange = world.drawUptimeNanos(name);
+        this.wallOffset = world.startMillis() * 1_000_000 - nanosAtRateChange;
     }
 
     public World world() {

@@ -43,6 +43,8 @@ public final class World implements AutoCloseable {
     }
 
     private final long seed;
+    private final long startMillis;
+    private final long uptimeMillis;
     private final EventQueue queue = new EventQueue();
     private final Map<String, RandomGenerator> streams = new HashMap<>();
     private final Map<InetAddress, Machine> machines = new LinkedHashMap<>();
@@ -64,12 +66,32 @@ public final class World implements AutoCloseable {
     Coroutine runningCoroutine;
 
     public World(long seed) {
+        this(seed, 0, 0);
+    }
+
+    /**
+     * @param startMillis what a correct wall clock shows at the start; 0: {@link Machine#START_MILLIS}
+     * @param uptimeMillis about what the monotonic clocks show then; 0: any time of up to 13 days
+     */
+    public World(long seed, long startMillis, long uptimeMillis) {
         this.seed = seed;
+        this.startMillis = startMillis == 0 ? Machine.START_MILLIS : startMillis;
+        this.uptimeMillis = uptimeMillis;
         log.attach();
     }
 
     public long seed() {
         return seed;
+    }
+
+    public long startMillis() {
+        return startMillis;
+    }
+
+    /** What the monotonic clock of a machine shows at the start. */
+    long drawUptimeNanos(String machine) {
+        return TimeUnit.MILLISECONDS.toNanos(uptimeMillis)
+                + random("clock " + machine).nextLong(uptimeMillis == 0 ? 1L << 50 : 1L << 30);
     }
 
     /** The true time since the start, which no process can read. */

@@ -34,6 +34,7 @@ final class MetaChecks {
 
     private final World world;
     private final Owners owners;
+    private final MetaAge age;
     private final List<Long> checksums = new ArrayList<>();
     private final Map<String, Long> sequences = new HashMap<>();
     private final List<Gateway> gateways = new ArrayList<>();
@@ -44,7 +45,8 @@ final class MetaChecks {
     private MetaState committed = MetaState.open(new MemoryStorage());
     private ClusterState cluster = ClusterState.UNKNOWN;
 
-    MetaChecks(World world, int group) {
+    MetaChecks(World world, int group, MetaAge age) {
+        this.age = age;
         this.world = world;
         this.owners = new Owners(group, world::fail);
     }
@@ -67,7 +69,7 @@ final class MetaChecks {
     }
 
     void applied(String member, MetaState state, long checksum, @Nullable Entry entry, Reply reply) {
-        int index = (int) state.appliedIndex();
+        int index = Math.toIntExact(state.appliedIndex() - age.entries());
         if (index < checksums.size()) {
             if (checksums.get(index) != checksum) {
                 world.fail("members_differ", member + " has other rows than the rest after entry " + index);

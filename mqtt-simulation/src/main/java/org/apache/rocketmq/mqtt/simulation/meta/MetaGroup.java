@@ -30,6 +30,7 @@ import org.apache.rocketmq.mqtt.simulation.net.SimNetwork;
 public final class MetaGroup {
 
     private final int number;
+    private final MetaAge age;
     private final SimNetwork network;
     private final List<Machine> machines;
     private final MetaSettings.Timing timing;
@@ -51,18 +52,25 @@ public final class MetaGroup {
 
     /** Starts a member on each machine. */
     public MetaGroup(World world, SimNetwork network, List<Machine> machines, MetaSettings.Timing timing) {
-        this(world, network, machines, timing, Homes.ROOT);
+        this(world, network, machines, timing, Homes.ROOT, MetaAge.NEW);
     }
 
     /** Further groups run on the same machines, in processes of their own. */
-    public MetaGroup(World world, SimNetwork network, List<Machine> machines, MetaSettings.Timing timing, int number) {
+    public MetaGroup(
+            World world,
+            SimNetwork network,
+            List<Machine> machines,
+            MetaSettings.Timing timing,
+            int number,
+            MetaAge age) {
+        this.age = age;
         this.number = number;
         this.network = network;
         this.machines = List.copyOf(machines);
         this.timing = timing;
-        this.checks = new MetaChecks(world, number);
+        this.checks = new MetaChecks(world, number, age);
         for (int member = 0; member < machines.size(); member++) {
-            members.add(start(member, new RaftDisk()));
+            members.add(start(member, new RaftDisk(age)));
         }
     }
 
@@ -121,13 +129,13 @@ public final class MetaGroup {
         long term = leader.disk.term;
         return () -> {
             members.forEach(member -> member.process.crash());
-            checks = new MetaChecks(network.world(), number);
+            checks = new MetaChecks(network.world(), number, age);
             for (int member = 0; member < members.size(); member++) {
-                RaftDisk disk = new RaftDisk();
+                RaftDisk disk = new RaftDisk(age);
                 disk.log.addAll(log);
                 disk.flushed = disk.last();
                 disk.term = term;
-                disk.backupTerm = term;
+                disk.backupTerm = age.terms() + term;
                 members.set(member, start(member, disk));
             }
         };

@@ -18,7 +18,8 @@ final class RaftDisk {
 
     final List<Slot> log = new ArrayList<>();
 
-    MemoryStorage tables = new MemoryStorage();
+    final MetaAge age;
+    MemoryStorage tables;
     long term;
     int vote = NO_MEMBER;
 
@@ -30,6 +31,11 @@ final class RaftDisk {
 
     /** Added to each flush. */
     Duration delay = Duration.ZERO;
+
+    RaftDisk(MetaAge age) {
+        this.age = age;
+        this.tables = age.newTables();
+    }
 
     int last() {
         return log.size() - 1;
@@ -53,7 +59,7 @@ final class RaftDisk {
         cutAfter(random.nextInt(flushed, last() + 1));
         flushed = last();
         if (random.nextInt(4) == 0) {
-            tables = new MemoryStorage();
+            tables = age.newTables();
         }
     }
 }

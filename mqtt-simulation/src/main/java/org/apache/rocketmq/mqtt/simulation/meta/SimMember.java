@@ -51,7 +51,8 @@ final class SimMember implements Replica.Owner, RaftServer.StateMachine {
         Host host = process.host();
         Scheduler scheduler = host.newScheduler("mqtt-meta-member");
         this.replica = new Replica(this, scheduler, host);
-        this.raft = new RaftServer(self, disk, (int) state.appliedIndex(), host, peers, this);
+        this.raft = new RaftServer(
+                self, disk, Math.toIntExact(state.appliedIndex() - disk.age.entries()), host, peers, this);
         state.onRouteChange(replica::routesChanged);
         this.expiry = new LeaderExpiry(replica, this::write, timing, scheduler, host);
         expiry.start();
@@ -83,11 +84,12 @@ final class SimMember implements Replica.Owner, RaftServer.StateMachine {
     @Override
     public Reply apply(int index, RaftDisk.Slot slot) {
         Entry entry = slot.entry();
+        MetaAge age = raft.disk.age;
         Reply reply = NO_REPLY;
         if (entry == null) {
-            state.advance(slot.term(), index);
+            state.advance(age.terms() + slot.term(), age.entries() + index);
         } else {
-            reply = state.apply(slot.term(), index, entry);
+            reply = state.apply(age.terms() + slot.term(), age.entries() + index, entry);
         }
         checks.applied(process.name(), state, raft.disk.tables.checksum(), entry, reply);
         return reply;
@@ -111,7 +113,7 @@ final class SimMember implements Replica.Owner, RaftServer.StateMachine {
 
     @Override
     public long leadingTerm() {
-        return raft.leading() == null ? -1 : raft.disk.term;
+        return raft.leading() == null ? -1 : raft.disk.age.terms() + raft.disk.term;
     }
 
     @Override

@@ -29,14 +29,14 @@ public final class BrokerGroup {
     private final Map<BrokerFault, Long> faultEnds = new EnumMap<>(BrokerFault.class);
     private final List<StoredMessage> stored = new ArrayList<>(); // by any master, and not reported as destroyed
 
-    BrokerGroup(RocketMq cluster, String name, BrokerSetup setup, List<Machine> machines) {
+    BrokerGroup(RocketMq cluster, String name, BrokerSetup setup, BrokerAge age, List<Machine> machines) {
         if (machines.size() != setup.servers()) {
             throw new IllegalArgumentException("machines: " + machines.size() + " (expected: " + setup.servers() + ")");
         }
         this.cluster = cluster;
         this.name = name;
         this.setup = setup;
-        machines.forEach(machine -> servers.add(new Server(this, machine, servers.size() + 1L)));
+        machines.forEach(machine -> servers.add(new Server(this, machine, age, servers.size() + 1L)));
         this.roles = new Roles(this, servers);
         topics.put(MixAll.getReplyTopic(RocketMq.CLUSTER), 1);
     }

@@ -15,7 +15,7 @@ final class Index {
 
     private final BrokerProcess broker;
     private final CommitLog log;
-    private final Map<QueueKey, List<StoredMessage>> queues = new HashMap<>();
+    private final Map<QueueKey, QueueEntries> queues = new HashMap<>();
     private final Map<String, List<StoredMessage>> keys = new HashMap<>();
     private int dispatched;
     private int queued; // lower while RocksDB has entries in its buffer
@@ -32,7 +32,7 @@ final class Index {
      * key index as it is, like {@code DefaultMessageStore.truncateDirtyFiles}.
      */
     void rebuild() {
-        queues.values().forEach(List::clear);
+        queues.values().forEach(QueueEntries::clear);
         if (!broker.setup.replication().hasController()) {
             keys.clear();
             lastWithKey = null;
@@ -95,8 +95,8 @@ final class Index {
     }
 
     /** Creates the queue if it is missing, as most requests do. */
-    List<StoredMessage> open(QueueKey queue) {
-        return queues.computeIfAbsent(queue, first -> new ArrayList<>());
+    QueueEntries open(QueueKey queue) {
+        return queues.computeIfAbsent(queue, first -> new QueueEntries(log.firstOffset(queue)));
     }
 
     void delete(QueueKey queue) {
@@ -104,7 +104,7 @@ final class Index {
     }
 
     boolean has(QueueKey queue) {
-        return queues.containsKey(queue);
+        return queues.containsKey(queue) || log.firstOffset(queue) > 0;
     }
 
     /** Also those that were only asked for. */

@@ -53,7 +53,7 @@ final class Pulls {
         long until = broker.nanos() + TimeUnit.MILLISECONDS.toNanos(request.number("suspendTimeoutMillis"));
         Pull pull = new Pull(request, queue, request.number("queueOffset"), filter, until);
         if (!PullSysFlag.hasSuspendFlag((int) request.number("sysFlag"))
-                || pull.offset() != broker.index.open(queue).size()) {
+                || pull.offset() != broker.index.open(queue).end()) {
             answer(pull);
         } else if (!broker.group.suffers(BrokerFault.MISSED_WAKE_UPS)) {
             hold(pull);
@@ -81,7 +81,7 @@ final class Pulls {
     private void wake(QueueKey queue, Predicate<Pull> matches) {
         for (Pull pull : Objects.requireNonNullElse(held.remove(queue), List.<Pull>of())) {
             if (pull.untilNanos() <= broker.nanos()
-                    || (broker.index.open(queue).size() > pull.offset() && matches.test(pull))) {
+                    || (broker.index.open(queue).end() > pull.offset() && matches.test(pull))) {
                 broker.after(broker.upToMicros(200), () -> answer(pull));
             } else {
                 hold(pull);
@@ -90,15 +90,15 @@ final class Pulls {
     }
 
     private void answer(Pull pull) {
-        List<StoredMessage> queue = broker.index.open(pull.queue());
+        QueueEntries queue = broker.index.open(pull.queue());
         List<StoredMessage> found = new ArrayList<>();
         long next = pull.offset();
         int code;
-        if (next == queue.size()) {
+        if (next == queue.end()) {
             code = ResponseCode.PULL_NOT_FOUND;
-        } else if (next < 0 || next > queue.size()) {
+        } else if (next < queue.first || next > queue.end()) {
             code = broker.isMaster() ? ResponseCode.PULL_OFFSET_MOVED : ResponseCode.PULL_RETRY_IMMEDIATELY;
-            next = !broker.isMaster() ? next : next < 0 ? 0 : queue.size();
+            next = !broker.isMaster() ? next : next < queue.first ? queue.first : queue.end();
         } else {
             next = read(pull, queue, found);
             code = found.isEmpty() ? ResponseCode.PULL_RETRY_IMMEDIATELY : ResponseCode.SUCCESS;
@@ -110,18 +110,18 @@ final class Pulls {
                         "nextBeginOffset",
                         next,
                         "minOffset",
-                        0,
+                        queue.first,
                         "maxOffset",
-                        queue.size(),
+                        queue.end(),
                         "suggestWhichBrokerId",
                         MixAll.MASTER_ID);
     }
 
     /** Returns the next offset. */
-    private static int read(Pull pull, List<StoredMessage> queue, List<StoredMessage> found) {
+    private static long read(Pull pull, QueueEntries queue, List<StoredMessage> found) {
         long wanted = pull.request().number("maxMsgNums");
-        long end = Math.min(queue.size(), pull.offset() + Math.max(MOST_SCANNED, wanted));
-        int next = (int) pull.offset();
+        long end = Math.min(queue.end(), pull.offset() + Math.max(MOST_SCANNED, wanted));
+        long next = pull.offset();
         for (int bytes = 0; next < end; next++) {
             StoredMessage message = queue.get(next);
             if (!found.isEmpty()

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.simulation.rocketmq;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
@@ -24,10 +25,10 @@ record Queries(BrokerProcess broker) {
         request.answer(ResponseCode.SUCCESS, null, "offset", endOf(request.queue()));
     }
 
-    private int endOf(QueueKey queue) {
+    private long endOf(QueueKey queue) {
         boolean staysMissing =
                 broker.setup.flavour() == Flavour.V5 && !broker.setup.rocksDb() && !broker.index.has(queue);
-        return staysMissing ? 0 : broker.index.open(queue).size();
+        return staysMissing ? 0 : broker.index.open(queue).end();
     }
 
     /** Only for light queues. RocketMQ 4.9 ignores the list. */
@@ -53,19 +54,19 @@ record Queries(BrokerProcess broker) {
             request.refuse(ResponseCode.SYSTEM_ERROR, key.id() + "@" + key.topic() + " is not exist!");
             return;
         }
-        List<StoredMessage> queue = broker.index.open(key);
+        QueueEntries queue = broker.index.open(key);
         long first = request.number("index");
-        if (first >= queue.size()) {
+        if (first < queue.first || first >= queue.end()) {
             request.refuse(
                     ResponseCode.SUCCESS, "Index " + first + " of " + key.id() + "@" + key.topic() + " is not exist!");
             return;
         }
         QueryConsumeQueueResponseBody body = new QueryConsumeQueueResponseBody();
-        body.setMaxQueueIndex(queue.size());
-        body.setQueueData(queue.stream()
-                .skip(first)
+        body.setMinQueueIndex(queue.first);
+        body.setMaxQueueIndex(queue.end());
+        body.setQueueData(LongStream.range(first, queue.end())
                 .limit(request.number("count"))
-                .map(Queries::entry)
+                .mapToObj(offset -> entry(queue.get(offset)))
                 .toList());
         request.succeed(body.encode());
     }
@@ -79,12 +80,12 @@ record Queries(BrokerProcess broker) {
 
     /** RocketMQ 5 finds the first message since the time. 4.9 finds any message of that time, or else the nearest. */
     void offsetByTime(Request request) {
-        List<StoredMessage> queue = broker.index.open(request.queue());
+        QueueEntries queue = broker.index.open(request.queue());
         long millis = request.number("timestamp");
-        int low = 0;
-        int high = queue.size();
+        long low = queue.first;
+        long high = queue.end();
         while (low < high) {
-            int middle = (low + high - 1) / 2;
+            long middle = (low + high - 1) / 2;
             long stored = queue.get(middle).storedMillis();
             if (stored < millis) {
                 low = middle + 1;
@@ -94,8 +95,8 @@ record Queries(BrokerProcess broker) {
             }
         }
         boolean takesEarlier = !broker.setup.isV5()
-                && low > 0
-                && (low == queue.size()
+                && low > queue.first
+                && (low == queue.end()
                         || millis - queue.get(low - 1).storedMillis()
                                 <= queue.get(low).storedMillis() - millis);
         request.answer(ResponseCode.SUCCESS, null, "offset", takesEarlier ? low - 1 : low);
@@ -136,11 +137,12 @@ record Queries(BrokerProcess broker) {
         String topic = request.text("topic");
         TopicStatsTable table = new TopicStatsTable();
         for (int id = 0; id < broker.server.queuesOf(topic); id++) {
-            List<StoredMessage> queue = broker.index.open(new QueueKey(topic, id));
+            QueueEntries queue = broker.index.open(new QueueKey(topic, id));
             TopicOffset offsets = new TopicOffset();
-            offsets.setMaxOffset(queue.size());
+            offsets.setMinOffset(queue.first);
+            offsets.setMaxOffset(queue.end());
             offsets.setLastUpdateTimestamp(
-                    queue.isEmpty() ? 0 : queue.get(queue.size() - 1).storedMillis());
+                    queue.isEmpty() ? 0 : queue.get(queue.end() - 1).storedMillis());
             table.getOffsetTable().put(new MessageQueue(topic, broker.group.name(), id), offsets);
         }
         if (table.getOffsetTable().isEmpty()) {

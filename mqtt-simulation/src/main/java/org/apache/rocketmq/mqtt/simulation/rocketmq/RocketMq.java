@@ -60,8 +60,8 @@ public final class RocketMq {
     }
 
     /** Starts a broker. The first machine has its first master. */
-    public BrokerGroup addBroker(String name, BrokerSetup setup, List<Machine> machines) {
-        BrokerGroup broker = new BrokerGroup(this, name, setup, machines);
+    public BrokerGroup addBroker(String name, BrokerSetup setup, BrokerAge age, List<Machine> machines) {
+        BrokerGroup broker = new BrokerGroup(this, name, setup, age, machines);
         brokers.add(broker);
         broker.start();
         return broker;

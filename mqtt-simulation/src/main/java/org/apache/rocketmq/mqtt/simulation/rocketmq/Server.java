@@ -14,13 +14,14 @@ final class Server {
     final Machine machine;
     final String address;
     final long slaveId;
-    final CommitLog log = new CommitLog();
+    final CommitLog log;
 
     private final BrokerGroup group;
     private @Nullable BrokerProcess running;
     private int outages;
 
-    Server(BrokerGroup group, Machine machine, long slaveId) {
+    Server(BrokerGroup group, Machine machine, BrokerAge age, long slaveId) {
+        this.log = new CommitLog(age);
         this.group = group;
         this.machine = machine;
         this.slaveId = slaveId;

@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.simulation.clients.JobLoad;
 import org.apache.rocketmq.mqtt.simulation.clients.ParcelLoad;
 import org.apache.rocketmq.mqtt.simulation.clients.Scenes;
 import org.apache.rocketmq.mqtt.simulation.clients.Workload;
+import org.apache.rocketmq.mqtt.simulation.cluster.Age;
 import org.apache.rocketmq.mqtt.simulation.cluster.Topology;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
 import org.apache.rocketmq.mqtt.simulation.faults.AddGroups;
@@ -44,6 +45,12 @@ public final class Plans {
         BOTH
     }
 
+    /** Whether the numbers of a cluster start at 0, or at an {@link Age}. */
+    public enum Start {
+        NEW,
+        OLD
+    }
+
     private Plans() {}
 
     public static Plan<Variant> of(long seed) {
@@ -52,12 +59,19 @@ public final class Plans {
 
     /** The seed chooses what is null. */
     public static Plan<Variant> of(long seed, @Nullable Variant wanted, @Nullable List<Family> families) {
-        return of(seed, wanted, families, null);
+        return of(seed, wanted, families, null, null);
     }
 
-    /** The seed chooses further groups only together with the variant, and adds some only together with the faults. */
+    /**
+     * The seed chooses further groups and an old age only together with the variant, and adds groups only together with the
+     * faults. The age does not change the steps.
+     */
     public static Plan<Variant> of(
-            long seed, @Nullable Variant wanted, @Nullable List<Family> families, @Nullable Groups wantedGroups) {
+            long seed,
+            @Nullable Variant wanted,
+            @Nullable List<Family> families,
+            @Nullable Groups wantedGroups,
+            @Nullable Start wantedStart) {
         Variant variant = wanted == null
                 ? installed(
                         Variant.random(new SeededRandom(seed, "variant")),
@@ -124,7 +138,10 @@ public final class Plans {
             steps.add(AddBridge.random(
                     operator, BEGIN.plusMillis(operator.nextLong(millis / 3)), millis * 2 / 3, !faults.isEmpty()));
         }
-        return new Plan<>(seed, variant, steps);
+        RandomGenerator age = new SeededRandom(seed, "age");
+        Start start =
+                Objects.requireNonNullElse(wantedStart, age.nextBoolean() && wanted == null ? Start.OLD : Start.NEW);
+        return new Plan<>(seed, start == Start.OLD ? Age.addTo(variant, age) : variant, steps);
     }
 
     /** As users install it. */

@@ -28,6 +28,7 @@ import org.apache.rocketmq.mqtt.simulation.clients.Backend;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Clients;
 import org.apache.rocketmq.mqtt.simulation.clients.Endpoints;
+import org.apache.rocketmq.mqtt.simulation.cluster.Age;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
 import org.apache.rocketmq.mqtt.simulation.faults.Fault;
@@ -37,7 +38,6 @@ import org.apache.rocketmq.mqtt.simulation.faults.LayoutChange.How;
 import org.apache.rocketmq.mqtt.simulation.faults.StorageFault;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.kernel.Failure;
-import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
 import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts a cluster, performs a plan, lets the faults heal, and judges what the clients have seen. Used once. */
 public final class Run {
+    static final String OLD_SEEDS = "old seeds";
     static final String LOST_ENTRIES = "messages whose entry was lost";
 
     /** For the recovery of the servers, and again for the delivery of all that is due. */
@@ -78,7 +79,7 @@ public final class Run {
 
     /** @param observer gets the world before its first event */
     public static Outcome of(Plan<Variant> plan, Consumer<World> observer) {
-        try (World world = new World(plan.seed())) {
+        try (World world = new World(plan.seed(), Age.WALL_CLOCK.in(plan.variant()), Age.UPTIME.in(plan.variant()))) {
             observer.accept(world);
             return new Run(world, plan).run();
         }
@@ -99,6 +100,7 @@ public final class Run {
                 .forEach(failure -> findings.add(findingOf(failure)));
         counts.putAll(cluster.counts().all());
         cluster.rocketMq().brokers().forEach(broker -> counts.put("stored at " + broker.name(), broker.countStored()));
+        counts.put(OLD_SEEDS, Age.isOld(plan.variant()) ? 1L : 0L);
         counts.put("events", world.events());
         return new Outcome(findings, counts, Duration.ofNanos(world.nanos()), world.traceHash());
     }
@@ -259,12 +261,12 @@ public final class Run {
         }
     }
 
-    private static void stored(StoredMessage message, History history) {
+    private void stored(StoredMessage message, History history) {
         String topic = Namespaces.local(message.topic());
         history.arrives(
                 topic,
                 message.body(),
-                Duration.ofMillis(message.sentMillis() - Machine.START_MILLIS).toNanos());
+                Duration.ofMillis(message.sentMillis() - world.startMillis()).toNanos());
         history.stored(topic, message.properties(), message.body());
         history.storedAt(message.broker(), message.body());
         if (message.properties().containsKey("__SHARDINGKEY")) {

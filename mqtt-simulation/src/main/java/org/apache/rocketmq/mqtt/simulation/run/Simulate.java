@@ -83,6 +83,13 @@ public final class Simulate implements Callable<Integer> {
     Plans.@Nullable Groups groups;
 
     @Option(
+            names = "--age",
+            paramLabel = "AGE",
+            description =
+                    "${COMPLETION-CANDIDATES}. The offsets, epochs and clocks of an old cluster start just below powers of two. Default: by the seed.")
+    Plans.@Nullable Start start;
+
+    @Option(
             names = "--shrink",
             paramLabel = "RUNS",
             description =
@@ -137,7 +144,11 @@ public final class Simulate implements Callable<Integer> {
         PrimitiveIterator.OfLong seeds = seeds().iterator();
         do {
             Plan<Variant> plan = Plans.of(
-                    seeds.nextLong(), isPlain ? Variant.plain() : null, isHealthy ? List.of() : families, groups);
+                    seeds.nextLong(),
+                    isPlain ? Variant.plain() : null,
+                    isHealthy ? List.of() : families,
+                    groups,
+                    start);
             Outcome outcome = shrinkRuns() > 0 ? Run.of(plan) : runWithLog(plan);
             List<Finding> findings = report(plan, outcome);
             if (!findings.isEmpty() && !summary.hasFindings() && shrinkRuns() > 0) {

@@ -85,10 +85,11 @@ final class Summary {
                 failing.stream().limit(SEEDS_SHOWN).map(String::valueOf).collect(Collectors.joining(","))));
         out.printf(
                 Locale.ROOT,
-                "%d seeds, %d with findings; %d faults; %d simulated seconds in %.1f s, %.0f a second%n",
+                "%d seeds, %d with findings; %d faults; %d old seeds; %d simulated seconds in %.1f s, %.0f a second%n",
                 seeds,
                 failed,
                 counts.getOrDefault("faults", 0L),
+                counts.getOrDefault(Run.OLD_SEEDS, 0L),
                 simulated.toSeconds(),
                 elapsed.toMillis() / 1e3,
                 (double) simulated.toNanos() / elapsed.toNanos());

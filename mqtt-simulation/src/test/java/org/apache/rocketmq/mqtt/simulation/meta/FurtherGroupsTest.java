@@ -635,7 +635,7 @@ final class FurtherGroupsTest {
         List<Machine> machines = IntStream.rangeClosed(1, 3)
                 .mapToObj(i -> world.newMachine("member-" + number + "-" + i, "10.1." + number + "." + i))
                 .toList();
-        return new MetaGroup(world, network, machines, MetaSettings.Timing.DEFAULT, number);
+        return new MetaGroup(world, network, machines, MetaSettings.Timing.DEFAULT, number, MetaAge.NEW);
     }
 
     private Gateway start(int... numbers) {

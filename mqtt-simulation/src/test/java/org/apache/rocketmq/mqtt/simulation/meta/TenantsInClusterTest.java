@@ -109,7 +109,7 @@ final class TenantsInClusterTest {
                     .mapToObj(member ->
                             world.newMachine("member-" + number + "-" + member, "10.1." + number + "." + member))
                     .toList();
-            groups.add(new MetaGroup(world, network, machines, MetaSettings.Timing.DEFAULT, number));
+            groups.add(new MetaGroup(world, network, machines, MetaSettings.Timing.DEFAULT, number, MetaAge.NEW));
         }
         IntStream.rangeClosed(1, 3).forEach(number -> gateways.add(startGateway(number)));
         world.runFor(Duration.ofSeconds(3));

@@ -29,7 +29,7 @@ final class ModelServers implements Servers {
 
     ModelServers(BrokerSetup setup) {
         List<Machine> machines = List.of(world.newMachine("first", "10.0.0.2"), world.newMachine("second", "10.0.0.3"));
-        broker = cluster.addBroker(BROKER, setup, machines.subList(0, setup.servers()));
+        broker = cluster.addBroker(BROKER, setup, BrokerAge.NEW, machines.subList(0, setup.servers()));
         awaitUntil(cluster::isHealthy);
     }
 

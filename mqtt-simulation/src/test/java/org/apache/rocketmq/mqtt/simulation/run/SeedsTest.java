@@ -25,11 +25,19 @@ final class SeedsTest {
     void keepsTheOrderAcrossQueuesAfterAFailover() {
         List<Family> faults = List.of(Family.FAILOVER, Family.FAILOVER, Family.CRASH, Family.PLANNED, Family.BROKER);
 
-        assertThat(Run.of(Plans.of(870169, null, faults)).findings()).isEmpty();
+        assertThat(Run.of(Plans.of(870169, null, faults, null, Plans.Start.NEW)).findings())
+                .isEmpty();
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
+    void keepsAllGuarantees(long seed) {
+        assertThat(Run.of(Plans.of(seed)).findings())
+                .as("mqtt-simulation/simulate.sh --seed %d", seed)
+                .isEmpty();
+    }
+
+    @ParameterizedTest
     @ValueSource(
             longs = {
                 31415042, // with waitForSlave, a slave that lags becomes the master
@@ -38,9 +46,9 @@ final class SeedsTest {
                 8710520, // a gateway dies while its new AMQP queue waits for the route
                 8710178 // a gateway loses its lease, and another restores its burst with other numbers
             })
-    void keepsAllGuarantees(long seed) {
-        assertThat(Run.of(Plans.of(seed)).findings())
-                .as("mqtt-simulation/simulate.sh --seed %d", seed)
+    void keepsAllGuaranteesInRareSituations(long seed) {
+        assertThat(Run.of(Plans.of(seed, null, null, null, Plans.Start.NEW)).findings())
+                .as("mqtt-simulation/simulate.sh --age new --seed %d", seed)
                 .isEmpty();
     }
 }

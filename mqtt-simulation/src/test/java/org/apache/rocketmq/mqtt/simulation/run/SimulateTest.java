@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class SimulateTest {
@@ -22,6 +23,15 @@ final class SimulateTest {
                 .as("%s", output)
                 .isZero();
         assertThat(output.toString()).contains("first seed 1", "2 seeds, 0 with findings; 0 faults", "lost judged");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"old, 1", "new, 0"})
+    void countsTheOldSeeds(String age, int old) {
+        assertThat(simulate("--seed 1 --no-faults --plain --age " + age))
+                .as("%s", output)
+                .isZero();
+        assertThat(output.toString()).contains("; " + old + " old seeds;");
     }
 
     @Test
