@@ -82,6 +82,9 @@ tests:
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="light_queue_quota"}', values: '1x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="few_light_queues"}', values: '1x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="boundary_ahead"}', values: '1x30'}
+      - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="refuses_reads"}', values: '1x30'}
+      - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="log_nears_limit"}', values: '1x30'}
+      - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="log_too_long"}', values: '1x30'}
       - {series: 'mqtt_store_retries_total{job="mqtt-gateway",instance="one"}', values: '0+1x30'}
       - {series: 'mqtt_store_latency_seconds_bucket{job="mqtt-gateway",instance="one",le="1"}', values: '0x30'}
       - {series: 'mqtt_store_latency_seconds_bucket{job="mqtt-gateway",instance="one",le="2.5"}', values: '0+10x30'}
@@ -132,6 +135,9 @@ tests:
           - {labels: '{alertname="MqttLightQueueQuota"}', value: 1}
           - {labels: '{alertname="MqttFewLightQueues"}', value: 1}
           - {labels: '{alertname="MqttBoundaryAhead"}', value: 1}
+          - {labels: '{alertname="MqttBrokerRefusesReads"}', value: 1}
+          - {labels: '{alertname="MqttBrokerLogNearsLimit"}', value: 1}
+          - {labels: '{alertname="MqttBrokerLogTooLong"}', value: 1}
           - {labels: '{alertname="MqttStoreRetries"}', value: 1}
           - {labels: '{alertname="MqttStoreSlow"}', value: 1}
           - {labels: '{alertname="MqttStoreAtRisk"}', value: 1}

@@ -209,6 +209,15 @@ groups:
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. See their logs, and check their disks.'
           help: docs/operation/operation.md#alerts
 
+      - alert: MqttBrokerRefusesReads
+        expr: mqtt_broker_problems{cause="refuses_reads"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: RocketMQ brokers refuse a kind of read, so messages wait
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them, with the request and their answer. For a missing right, run bin/mqtt.sh check.'
+          help: docs/operation/operation.md#alerts
+
       - alert: MqttBrokerSlow
         expr: mqtt_broker_problems{cause="slow"} > 0
         for: 1m
@@ -278,6 +287,24 @@ groups:
         annotations:
           summary: RocketMQ brokers will switch to buckets, which cannot be undone
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. RocketMQ consumers of a light queue will get no further messages of gateways. To avoid that, raise maxRocksDbLightQueues.'
+          help: docs/operation/operation.md#alerts
+
+      - alert: MqttBrokerLogNearsLimit
+        expr: mqtt_broker_problems{cause="log_nears_limit"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The commit logs of RocketMQ brokers near the limit from which on nothing is stored there
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Upgrade all gateways, and remove compatibleWith. If that is done, replace them with brokers of other names.'
+          help: docs/operation/operation.md#alerts
+
+      - alert: MqttBrokerLogTooLong
+        expr: mqtt_broker_problems{cause="log_too_long"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Nothing is stored at RocketMQ brokers, because their commit logs are too long
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Upgrade all gateways, and remove compatibleWith. If that is done, replace them with brokers of other names.'
           help: docs/operation/operation.md#alerts
 
       - alert: MqttStoreRetries

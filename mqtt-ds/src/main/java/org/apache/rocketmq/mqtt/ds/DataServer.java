@@ -289,6 +289,7 @@ public final class DataServer implements AutoCloseable {
         cluster.listen(subscribedQueues);
         cluster.listen(health);
         cluster.saveFirstEntriesIf(formats::hasFirstEntries);
+        cluster.allowLongLogsIf(formats::hasLongLogs);
         SendSettings sending = settings.forSending();
         cluster.calls()
                 .sends()

@@ -492,8 +492,8 @@ final class MergingReader {
         Map<Broker, Long> marks = new HashMap<>(2);
         for (Broker each : context.brokers().get()) {
             long before = batch.marks.getOrDefault(each, each.mark());
-            if (before >= 0 && before < each.counted(0)) {
-                marks.put(each, each.counted(0) - 1);
+            if (before >= 0 && before < each.startOfGeneration()) {
+                marks.put(each, each.startOfGeneration() - 1);
             } else if (each.answers() || each.mark() != before) {
                 marks.put(each, each.mark());
             }

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
+import org.apache.rocketmq.mqtt.ds.format.CutOffsets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +53,7 @@ final class RecreationCheck {
         }
         boolean isKnown = checkpoint.firstEntry != ShardCheckpoints.NONE;
         if (pulled.min() > 0 && !isKnown && broker.mark() >= 0) {
-            checkpoint.firstEntry = Broker.uncounted(broker.mark());
+            checkpoint.firstEntry = broker.logOffsetOf(broker.mark());
         } else if (pulled.min() == 0 && pulled.max() > 0 && pulled.max() != checkedEnd && now - dueNanos >= 0) {
             boolean isFirst = isKnown && checkedEnd < 0;
             dueNanos = now + PAUSE_NANOS;
@@ -68,7 +69,7 @@ final class RecreationCheck {
     private CompletionStage<Void> check() {
         long known = checkpoint.firstEntry;
         return source.firstEntry()
-                .thenAccept(position -> position.map(Broker::uncounted).ifPresent(first -> compare(known, first)))
+                .thenAccept(position -> position.map(broker::logOffsetOf).ifPresent(first -> compare(known, first)))
                 .exceptionally(fault -> {
                     checkedEnd = 0;
                     LOG.debug(
@@ -82,7 +83,7 @@ final class RecreationCheck {
     private void compare(long known, long first) {
         if (known == ShardCheckpoints.NONE) {
             checkpoint.firstEntry = first;
-        } else if (first > known && known == checkpoint.firstEntry) {
+        } else if (first > known && known == checkpoint.firstEntry && CutOffsets.restore(known, first) != first) {
             isRecreated = true;
             onRecreation.run();
         }

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
@@ -11,8 +12,10 @@ import org.apache.rocketmq.mqtt.common.runtime.AtomicValue;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.health.Outage;
+import org.apache.rocketmq.mqtt.ds.broker.health.RefusedRequests;
 import org.apache.rocketmq.mqtt.ds.broker.health.Symptoms;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState.Room;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogDoubts;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogStart;
@@ -65,6 +68,7 @@ public final class Broker {
     final IndexLag index = new IndexLag();
     final LightQueueUse lightQueues;
     final ReplicaChoice replicas;
+    final RefusedRequests refusals;
     volatile long generationWithoutLoss; // the latest one in which this node misses no known message
     volatile boolean isRocketMq; // it has told its version; the broker in memory has none, and no consume queues
     volatile boolean mayUseDLedger = true; // until its configuration is known
@@ -72,6 +76,7 @@ public final class Broker {
     volatile boolean hasDuplication;
     volatile @Nullable GatewayException denial;
     volatile @Nullable Long unansweredSendNanos; // when the latest send failed that the master may still store
+    volatile BooleanSupplier hasLongLogs = () -> true; // whether all gateways can read offsets from 2^50 on
     volatile boolean rebuildsQueues; // as the last QueueRebuildCheck found
 
     final CopiedLog copied = new CopiedLog();
@@ -109,6 +114,7 @@ public final class Broker {
 
         this.lightQueues = new LightQueueUse(host);
         this.replicas = new ReplicaChoice(host);
+        this.refusals = new RefusedRequests(host::nanos);
         this.interruptedSends = new InterruptedSends(host);
         this.name = name;
         this.servers = new AtomicValue<>(new BrokerServers(address, true, true, List.of(), host.nanos(), host.nanos()));
@@ -295,7 +301,20 @@ public final class Broker {
 
     /** Whether messages can be sent to the broker, as far as is known. */
     public boolean takesMessages() {
-        return hasMaster() && !isLeftOut() && !rebuildsQueues && denial == null;
+        return hasMaster()
+                && !isLeftOut()
+                && !rebuildsQueues
+                && denial == null
+                && !logState().isExhausted();
+    }
+
+    /** Whether each gateway could find further messages in its log. Otherwise none are stored there. */
+    public boolean hasLogPositions() {
+        return logRoom() != Room.NONE;
+    }
+
+    Room logRoom() {
+        return logState().room(hasLongLogs.getAsBoolean());
     }
 
     /** Why the broker refuses to tell where its log ends, without which nothing is sent there; null if it tells. */
@@ -305,6 +324,10 @@ public final class Broker {
 
     /** Whether subscribers can read the messages that the broker stores now, as far as is known. */
     public boolean delivers() {
+        return fillsLightQueues() && hasLogPositions();
+    }
+
+    boolean fillsLightQueues() {
         return capabilities().hasLightQueues() && !index.isStalled();
     }
 
@@ -614,6 +637,21 @@ public final class Broker {
         return commitLog.get().positionOf(commitLogOffset);
     }
 
+    /** The offset in the commit log: the inverse of {@link #positionOf}. */
+    public long logOffsetOf(long position) {
+        return logState().offsetOf(position);
+    }
+
+    /** The generation of a log position that is not {@linkplain #isOfLaterGeneration of a later one}. */
+    public long generationOf(long position) {
+        return logState().generationOf(position);
+    }
+
+    /** The first log position of the present generation. */
+    public long startOfGeneration() {
+        return logState().firstPosition();
+    }
+
     /** Number of the log generation. After a change, offsets in the consume queues have to be found again. */
     public long logGeneration() {
         return commitLog.get().generation();
@@ -637,24 +675,28 @@ public final class Broker {
 
     /** Whether this node does not know the generation of a log position yet: see {@link CommitLogTracker#adopt}. */
     public boolean isOfLaterGeneration(long position) {
-        return CommitLogState.generationOf(position) > logGeneration();
+        return logState().isOfLaterGeneration(position);
     }
 
     /** Whether a log position was computed without knowing that its generation had ended. */
     public boolean isOfEarlierGeneration(long position) {
+        CommitLogState now = logState();
         return position >= 0
-                && !isOfLaterGeneration(position)
-                && positionOf(CommitLogState.offsetOf(position)) != position;
+                && !now.isOfLaterGeneration(position)
+                && now.positionOf(now.offsetOf(position)) != position;
     }
 
-    /** An offset in a consume queue, combined with the log generation in which it is valid. */
+    /**
+     * An offset in a consume queue, combined with the log generation in which it is valid. It must be below 2^50, which
+     * lasts 100 years at 350,000 messages a second in one queue.
+     */
     public long counted(long queueOffset) {
         return CommitLogState.combine(logGeneration(), queueOffset);
     }
 
     /** The queue offset without the generation: the inverse of {@link #counted}. */
     public static long uncounted(long counted) {
-        return CommitLogState.offsetOf(counted);
+        return Math.floorMod(counted, CommitLogState.STEP);
     }
 
     /**
@@ -663,7 +705,7 @@ public final class Broker {
      */
     public long firstChangeSince(long counted) {
         CommitLogState now = commitLog.get();
-        long losses = now.generation() - CommitLogState.generationOf(counted);
+        long losses = now.generation() - Math.floorDiv(counted, CommitLogState.STEP);
         if (losses < 0) {
             throw new GatewayException(Category.RETRY, this + ": another node knows a later log generation");
         }

@@ -268,7 +268,12 @@ public final class BrokerAdmin {
                 .thenApply(response -> switch (response.getCode()) {
                     case ResponseCode.SUCCESS -> true;
                     case ResponseCode.TOPIC_NOT_EXIST -> false;
-                    default -> throw AsyncRemotingClient.refusal("statistics of " + topic + " on " + broker, response);
+                    default ->
+                        throw broker.refusals.add(
+                                RequestCode.GET_TOPIC_STATS_INFO,
+                                topic,
+                                "statistics of " + topic + " on " + broker,
+                                response);
                 });
     }
 

@@ -21,7 +21,6 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
-import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
@@ -306,15 +305,11 @@ public final class BrokerCalls {
 
     private CompletionStage<PullResponse> inKnownLog(Broker broker, Replica server, PullResponse response) {
         List<MessageExt> messages = response.messages();
-        return messages.isEmpty() || !mayShowOtherLog(broker, server)
+        return messages.isEmpty() || !BrokerConnections.mayShowOtherLog(broker, server)
                 ? CompletableFuture.completedStage(response)
                 : connections
                         .requireKnownLog(broker, server, messages.get(messages.size() - 1))
                         .thenApply(known -> response);
-    }
-
-    private static boolean mayShowOtherLog(Broker broker, Replica server) {
-        return !server.isMaster() || broker.hasController();
     }
 
     private PullResponse pulled(QueueAddress queue, Replica server, long offset, RemotingCommand response) {
@@ -369,8 +364,14 @@ public final class BrokerCalls {
         }
         if (String.valueOf(response.getRemark()).contains("does not support consumer to filter message by SQL92")) {
             queue.broker().capabilities.update(BrokerCapabilities::withoutPropertyFilter);
+            return AsyncRemotingClient.refusal("pull from " + queue, response); // the next pull has no filter
         }
-        return AsyncRemotingClient.refusal("pull from " + queue, response);
+        return refusal(RequestCode.PULL_MESSAGE, "pull from ", queue, server, response);
+    }
+
+    private static GatewayException refusal(
+            int code, String what, QueueAddress queue, Replica server, RemotingCommand response) {
+        return BrokerConnections.refusal(queue.broker(), server, code, queue.topic(), what + queue, response);
     }
 
     /** The end of a queue at the master. Only for queues with messages: the request makes the broker create it. */
@@ -398,9 +399,19 @@ public final class BrokerCalls {
 
     /** The same for all queues of a topic, by their ids. RocketMQ 4.9 leaves out those that are not writable. */
     public CompletionStage<Map<Integer, Long>> latestEnds(Broker broker, String topic) {
+        Replica server = broker.forPulls();
         return connections
-                .read(broker.forPulls(), broker, RequestCode.GET_TOPIC_STATS_INFO, RequestHeaders.topicStats(topic))
+                .read(server, broker, RequestCode.GET_TOPIC_STATS_INFO, RequestHeaders.topicStats(topic))
                 .thenApply(response -> {
+                    if (!AsyncRemotingClient.isSuccess(response)) {
+                        throw BrokerConnections.refusal(
+                                broker,
+                                server,
+                                RequestCode.GET_TOPIC_STATS_INFO,
+                                topic,
+                                "statistics of " + topic,
+                                response);
+                    }
                     Map<Integer, Long> ends = new HashMap<>();
                     AsyncRemotingClient.body("statistics of " + topic, response, TopicStatsTable.class)
                             .getOffsetTable()
@@ -443,7 +454,7 @@ public final class BrokerCalls {
                         RequestHeaders.maxOffset(queue.topic(), queue.queueId()))
                 .thenApply(response -> {
                     if (!AsyncRemotingClient.isSuccess(response)) { // the text is not made for each request of a fleet
-                        throw AsyncRemotingClient.refusal("end offset of " + queue, response);
+                        throw refusal(RequestCode.GET_MAX_OFFSET, "end offset of ", queue, server, response);
                     }
                     return AsyncRemotingClient.header(response, GetMaxOffsetResponseHeader.class)
                             .getOffset();
@@ -471,7 +482,7 @@ public final class BrokerCalls {
             if (remark.contains("is not exist")) { // there is no response code for it
                 return CompletableFuture.completedStage(Optional.<Long>empty());
             }
-            throw AsyncRemotingClient.refusal("end offset of " + queue, response);
+            throw refusal(RequestCode.QUERY_CONSUME_QUEUE, "end offset of ", queue, server, response);
         });
     }
 
@@ -508,55 +519,55 @@ public final class BrokerCalls {
         return connections
                 .callMaster(connections.pulls, queue.broker(), RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, header)
                 .thenApply(response -> {
-                    AsyncRemotingClient.requireSuccess("offset by time of " + queue, response);
+                    if (!AsyncRemotingClient.isSuccess(response)) {
+                        throw refusal(
+                                RequestCode.SEARCH_OFFSET_BY_TIMESTAMP,
+                                "offset by time of ",
+                                queue,
+                                queue.broker().master(),
+                                response);
+                    }
                     return AsyncRemotingClient.header(response, SearchOffsetResponseHeader.class)
                             .getOffset();
                 });
     }
 
+    /** Like the next method, without a topic. RocketMQ after 5.5.1 refuses that if it has access control. */
+    public CompletionStage<Optional<MessageExt>> messageAt(Broker broker, long position) {
+        return messageAt(broker, position, List.of());
+    }
+
     /**
      * The message at a log position; empty if the broker does not have it any more. Fails with RETRY for a position of a
      * later log generation: the known master may be a replaced one, which never had the message.
+     *
+     * @param topic of the message, or a light queue that it names. Not each broker compares it, so the caller has to
      */
-    public CompletionStage<Optional<MessageExt>> messageAt(Broker broker, long position) {
-        if (broker.isOfLaterGeneration(position)) {
-            return CompletableFuture.failedStage(
-                    new GatewayException(Category.RETRY, broker + ": another node knows a later log generation"));
-        }
-        CommandCustomHeader header = RequestHeaders.messageAt(CommitLogState.offsetOf(position));
+    public CompletionStage<Optional<MessageExt>> messageAt(Broker broker, long position, String topic) {
+        return messageAt(broker, position, List.of(topic));
+    }
+
+    /** The same for a message that is certain to be in one of these topics or light queues. Each can cost a request. */
+    public CompletionStage<Optional<MessageExt>> messageAt(Broker broker, long position, List<String> topics) {
         Replica server = broker.reachable();
-        return connections
-                .read(server, broker, RequestCode.VIEW_MESSAGE_BY_ID, header)
-                .thenCompose(response ->
-                        AsyncRemotingClient.isSuccess(response) && hasOwnerInDoubt(messagesIn(response, broker, false))
-                                ? owners.tenants().namespaces().catchUp().thenApply(known -> response)
-                                : CompletableFuture.completedStage(response))
-                .thenApply(response -> switch (response.getCode()) {
-                    case ResponseCode.SUCCESS ->
-                        messagesIn(response, broker, false).stream()
-                                .filter(found -> broker.positionOf(found.getCommitLogOffset()) == position)
-                                .findFirst();
-                    case ResponseCode.SYSTEM_ERROR -> noMessage(broker, server, position, response);
-                    default -> throw AsyncRemotingClient.refusal("message at " + position + " on " + broker, response);
-                })
-                .thenCompose(found -> found.isEmpty() || !mayShowOtherLog(broker, server)
+        return new PositionRead(connections, broker, server, position, topics)
+                .run()
+                .thenCompose(response -> response.isEmpty()
+                        ? CompletableFuture.completedStage(Optional.<MessageExt>empty())
+                        : messageIn(response.get(), broker, position))
+                .thenCompose(found -> found.isEmpty() || !BrokerConnections.mayShowOtherLog(broker, server)
                         ? CompletableFuture.completedStage(found)
                         : connections
                                 .requireKnownLog(broker, server, found.get())
                                 .thenApply(known -> found));
     }
 
-    /** Only the text tells a missing message from a failure. A position in a lost log may cause any failure. */
-    private static Optional<MessageExt> noMessage(
-            Broker broker, Replica server, long position, RemotingCommand response) {
-        if (!String.valueOf(response.getRemark()).contains("can not find message")
-                && !broker.isOfEarlierGeneration(position)) {
-            throw AsyncRemotingClient.refusal("message at " + position + " on " + broker, response);
-        }
-        if (!server.isMaster()) { // it may still copy the message
-            throw new GatewayException(
-                    Category.RETRY, "message at " + position + " on " + broker + ": not at slave " + server.id());
-        }
-        return Optional.empty();
+    private CompletionStage<Optional<MessageExt>> messageIn(RemotingCommand response, Broker broker, long position) {
+        CompletionStage<?> ownersKnown = hasOwnerInDoubt(messagesIn(response, broker, false))
+                ? owners.tenants().namespaces().catchUp()
+                : CompletableFuture.completedStage(null);
+        return ownersKnown.thenApply(known -> messagesIn(response, broker, false).stream()
+                .filter(found -> broker.positionOf(found.getCommitLogOffset()) == position)
+                .findFirst());
     }
 }

@@ -87,6 +87,7 @@ final class BrokerConnections {
             Streak timeouts = broker.symptoms.timeouts();
             if (fault == null) {
                 timeouts.end();
+                broker.refusals.answered(code, RequestHeaders.topicOf(header), response);
             } else if (AsyncRemotingClient.isDisconnected(fault)) {
                 unavailable.failed(broker, fault);
             } else if (timeoutMillis <= AsyncRemotingClient.TIMEOUT_MILLIS) { // healthy brokers can lose a held pull
@@ -115,9 +116,9 @@ final class BrokerConnections {
     }
 
     /** Fails as not sent after a check of the log. The sender tries again, since its permit may have ended by then. */
-    <T> CompletionStage<T> hold(Broker broker) {
+    <T> CompletionStage<T> hold(Broker broker, String reason) {
         return askForLogEnd.apply(broker).thenApply(asked -> {
-            throw AsyncRemotingClient.notSent(broker + " may rebuild its queues after a start");
+            throw AsyncRemotingClient.notSent(broker + " " + reason);
         });
     }
 
@@ -211,13 +212,18 @@ final class BrokerConnections {
         });
     }
 
+    /** Whether the messages that a server shows need {@link #requireKnownLog}. */
+    static boolean mayShowOtherLog(Broker broker, Replica server) {
+        return !server.isMaster() || broker.hasController();
+    }
+
     /**
      * Fails with RETRY unless a message that a server has just shown is from the known log. Servers change their roles
      * before the name server lists that, and the messages of another master have no log position until it is checked.
      */
     CompletionStage<Void> requireKnownLog(Broker broker, Replica server, MessageExt message) {
         long generation = broker.logGeneration();
-        if (CommitLogState.generationOf(broker.positionOf(message.getCommitLogOffset())) < generation) {
+        if (broker.positionOf(message.getCommitLogOffset()) < broker.startOfGeneration()) {
             return CompletableFuture.completedStage(null);
         }
         boolean isOwn =
@@ -278,6 +284,14 @@ final class BrokerConnections {
                         Category.RETRY, broker + ": slave " + slave.id() + " may have messages of another master");
             }
         });
+    }
+
+    /** The exception for an error response that the caller cannot handle. That of a master is shown to operators. */
+    static GatewayException refusal(
+            Broker broker, Replica server, int code, String topic, String what, RemotingCommand response) {
+        return server.isMaster()
+                ? broker.refusals.add(code, topic, what, response)
+                : AsyncRemotingClient.refusal(what, response);
     }
 
     /** Completes if a server answers a request that costs it next to nothing, with any code. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState.Room;
 import org.apache.rocketmq.mqtt.ds.broker.topology.Replica;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
@@ -37,11 +38,24 @@ final class BrokerDiagnosis {
         } else if (broker.answers() && broker.index.isBehind()) {
             problems.add(problem(broker, Cause.INDEX_BEHIND, ""));
         }
+        List<String> refused = broker.answers() ? broker.refusals.describe() : List.of();
+        if (!refused.isEmpty()) {
+            problems.add(problem(broker, Cause.REFUSES_READS, String.join("; ", refused)));
+        }
+        Room room = broker.logRoom();
+        if (room != Room.AMPLE) {
+            problems.add(ofLog(broker, room == Room.NONE ? Cause.LOG_TOO_LONG : Cause.LOG_NEARS_LIMIT));
+        }
         List<Replica> slaves = broker.slaves();
         if (!broker.answers() && !slaves.isEmpty() && broker.replicas.willing(slaves) == null) {
             problems.add(problem(broker, Cause.SLAVE_REFUSES, ""));
         }
         return problems;
+    }
+
+    static BrokerProblem ofLog(Broker broker, Cause cause) {
+        boolean isOfUpgrade = broker.logState().room(true) != broker.logRoom();
+        return problem(broker, cause, isOfUpgrade ? "2^50 bytes for releases before 2.2.0" : "8,192 log generations");
     }
 
     private static BrokerProblem problem(Broker broker, Cause cause, String detail) {

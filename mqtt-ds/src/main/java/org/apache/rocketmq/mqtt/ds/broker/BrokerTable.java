@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.jspecify.annotations.Nullable;
@@ -25,15 +26,23 @@ final class BrokerTable {
     private final CommitLogStateStore store;
     private final Map<String, Broker> brokers = new ConcurrentHashMap<>();
 
+    volatile BooleanSupplier hasLongLogs = () -> true;
+
     BrokerTable(Host host, CommitLogStateStore store) {
         this.host = host;
         this.store = store;
     }
 
+    private Broker newBroker(String name, String address) {
+        Broker broker = new Broker(host, name, address, store.find(name));
+        broker.hasLongLogs = hasLongLogs;
+        return broker;
+    }
+
     /** Adds the brokers of the last run. They have no address until the name server lists them. */
     void restore() {
         for (String name : store.brokers()) {
-            Broker broker = new Broker(host, name, "", store.find(name));
+            Broker broker = newBroker(name, "");
             broker.listed(Map.of(), false);
             if (store.isRemoved(name)) {
                 broker.forget();
@@ -51,7 +60,7 @@ final class BrokerTable {
             }
             Broker known = brokers.get(name);
             if (known == null) {
-                Broker broker = new Broker(host, name, master, store.find(name));
+                Broker broker = newBroker(name, master);
                 if (brokers.putIfAbsent(name, broker) == null) {
                     LOG.debug("broker={} found", broker);
                 }

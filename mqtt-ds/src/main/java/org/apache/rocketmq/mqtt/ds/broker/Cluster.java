@@ -385,6 +385,11 @@ public final class Cluster implements AutoCloseable {
         savesFirstEntries = isAllowed;
     }
 
+    /** To be called before the start: see {@link Broker#hasLogPositions}. */
+    public void allowLongLogsIf(BooleanSupplier isAllowed) {
+        brokers.hasLongLogs = isAllowed;
+    }
+
     /** Whether the checkpoints of its readers name the first entry of each consume queue. */
     public boolean savesFirstEntries() {
         return savesFirstEntries.getAsBoolean();
@@ -504,10 +509,13 @@ public final class Cluster implements AutoCloseable {
                 || possible.stream().anyMatch(broker -> broker.capabilities().hasLightQueues());
     }
 
-    /** Whether a broker has light queues and still adds new messages to them. True if no broker is known. */
+    /**
+     * Whether a broker has light queues and still adds new messages to them. True if no broker is known. A log that is too
+     * long for earlier releases does not count: their upgrade waits for this gateway to be ready.
+     */
     public boolean delivers() {
         Collection<Broker> possible = possible();
-        return possible.isEmpty() || possible.stream().anyMatch(Broker::delivers);
+        return possible.isEmpty() || possible.stream().anyMatch(Broker::fillsLightQueues);
     }
 
     public List<Finding> findings() {

@@ -283,7 +283,7 @@ final class CommitLogCheck {
                     broker,
                     next.generation(),
                     start,
-                    CommitLogState.offsetOf(markBefore));
+                    known.offsetOf(markBefore));
         }
     }
 
@@ -293,7 +293,7 @@ final class CommitLogCheck {
         }
         broker.enter(term); // before the mark moves: the former term must not be stored with it
         broker.reaches(end);
-        broker.logStart().reported(askedAtNanos, RuntimeInfo.logStart(info));
+        broker.logStart().reported(askedAtNanos, broker.positionOf(RuntimeInfo.logStart(info)));
         broker.reported(
                 BrokerProgress.of(askedAtNanos, end, info, broker.capabilities().indexesAfterFlush()));
         broker.doubts.checked(absences, end);

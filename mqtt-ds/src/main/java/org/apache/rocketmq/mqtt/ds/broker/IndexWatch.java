@@ -9,7 +9,6 @@ import java.util.concurrent.Executor;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.broker.queue.IndexLag.Target;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,7 +73,10 @@ final class IndexWatch {
         if (target == null) {
             return CompletableFuture.completedStage(null);
         }
-        if (CommitLogState.generationOf(target.position()) != broker.logGeneration()) {
+        // Only the offset in a queue is invalid in another generation.
+        if (target.topic() == null
+                ? broker.isOfEarlierGeneration(target.position())
+                : target.position() < broker.startOfGeneration()) {
             broker.index.reached();
             return CompletableFuture.completedStage(null);
         }
@@ -88,7 +90,7 @@ final class IndexWatch {
                             BrokerProgress progress = broker.progress();
                             if (progress != null) {
                                 broker.index.indexedTo(
-                                        broker.counted(progress.dispatchedTo()), progress.askedAtNanos());
+                                        broker.positionOf(progress.dispatchedTo()), progress.askedAtNanos());
                             }
                             return calls.capabilities.checkQuota(broker);
                         },
@@ -99,7 +101,7 @@ final class IndexWatch {
     private void awaitEarlierMessages(Broker broker) {
         BrokerProgress first = broker.progress();
         if (first != null && seen.add(broker) && first.dispatchedTo() < first.end()) {
-            broker.index.stored(new Target(broker.counted(first.end() - 1), first.askedAtNanos()));
+            broker.index.stored(new Target(broker.positionOf(first.end() - 1), first.askedAtNanos()));
         }
     }
 

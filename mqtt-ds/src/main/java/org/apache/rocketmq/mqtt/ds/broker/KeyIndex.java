@@ -161,7 +161,9 @@ public final class KeyIndex {
                 EncodedMessages.in(response.getBody()).stream()
                         .filter(found -> topic.equals(found.getTopic()) && isInHistory.test(found));
             case ResponseCode.QUERY_NOT_FOUND -> Stream.empty();
-            default -> throw AsyncRemotingClient.refusal("message " + key + " on " + broker, response);
+            default ->
+                throw broker.refusals.add(
+                        RequestCode.QUERY_MESSAGE, topic, "message " + key + " on " + broker, response);
         };
     }
 

@@ -11,7 +11,6 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.health.PacedProbe;
 import org.apache.rocketmq.mqtt.ds.broker.health.PacedProbe.Outcome;
-import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
@@ -90,7 +89,7 @@ final class ProgressCheck {
             if (unanswered != null && !before.hasStartedSendsBefore(unanswered)) {
                 return askRuntimeInfo(); // the recall passes a send that is stuck in another thread
             }
-            long end = CommitLogState.offsetOf(mark);
+            long end = broker.logOffsetOf(mark);
             return indexedTo(end, before)
                     .thenComposeAsync(
                             indexed -> {
@@ -141,7 +140,9 @@ final class ProgressCheck {
                     if (!why.isRemoteRefusal()) {
                         throw why;
                     }
-                    return Optional.empty(); // no right to read it, or the filler at the end of a file
+                    return Optional
+                            .empty(); // the broker wants to be told the topic, or this is the filler at the end of a
+                    // file
                 })
                 .thenCompose(message -> message.map(use).orElseGet(() -> CompletableFuture.completedStage(UNKNOWN)));
     }

@@ -29,6 +29,7 @@ import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -105,7 +106,7 @@ public final class SendCalls {
             return CompletableFuture.completedStage(true);
         }
         Map<String, String> properties = RequestHeaders.trialProperties(connections.keys.next());
-        return send(queue, new Content(properties, TRIAL_BODY), timeoutMillis).thenApply(response -> {
+        return sendOne(queue, properties, TRIAL_BODY, timeoutMillis).thenApply(response -> {
             if (response.result() == SendResult.NOT_PERMITTED) {
                 connections.unavailable.leaveOut(queue.broker(), Failure.denied(response.detail()), response.detail());
                 return false;
@@ -115,10 +116,13 @@ public final class SendCalls {
     }
 
     /**
-     * Stores a message. Fails with category RETRY if the broker does not answer, or if the message has light queues and
-     * the broker's index stands still.
+     * Stores a message. Fails with category RETRY if the broker does not answer or has no log position for it, or if the
+     * message has light queues and the broker's index stands still.
      */
     public CompletionStage<SendResponse> send(QueueAddress queue, Content message, long timeoutMillis) {
+        if (mayLackPositions(queue.broker())) {
+            return withoutPosition(queue.broker());
+        }
         String lightQueues = message.properties().get(MessageProperties.DISPATCH_LIST);
         if (lightQueues != null && queue.broker().index.isStalled()) {
             return CompletableFuture.failedStage(AsyncRemotingClient.notSent(
@@ -144,6 +148,17 @@ public final class SendCalls {
                 .whenComplete((response, fault) -> broker.boundaryState().endSend());
     }
 
+    private static boolean mayLackPositions(Broker broker) {
+        return broker.hasFirstMark() ? !broker.hasLogPositions() : !broker.hasLongLogs.getAsBoolean();
+    }
+
+    private <T> CompletionStage<T> withoutPosition(Broker broker) {
+        return broker.hasFirstMark()
+                ? CompletableFuture.failedStage(AsyncRemotingClient.notSent(
+                        BrokerDiagnosis.ofLog(broker, Cause.LOG_TOO_LONG).text()))
+                : connections.hold(broker, "may have a log that is too long for earlier releases");
+    }
+
     /** The send of a gateway without a lease can arrive behind a boundary of which it has not known. */
     private CompletionStage<Boolean> counts(Broker broker, String lightQueues, long position) {
         return connections.boundaryCheck.apply(broker).handle((known, fault) -> {
@@ -158,7 +173,7 @@ public final class SendCalls {
             QueueAddress queue, Map<String, String> properties, Payload body, long timeoutMillis) {
         SendMessageRequestHeaderV2 header = RequestHeaders.send(
                 queue.topic(), queue.queueId(), QUEUES_OF_NEW_TOPIC, properties, connections.host.millis());
-        return call(queue.broker(), RequestCode.SEND_MESSAGE_V2, header, body.bytes(), properties, timeoutMillis)
+        return call(queue, RequestCode.SEND_MESSAGE_V2, header, body.bytes(), properties, timeoutMillis)
                 .thenApply(response -> responses(queue, response, 1).get(0));
     }
 
@@ -175,12 +190,15 @@ public final class SendCalls {
      */
     public CompletionStage<List<SendResponse>> sendBatch(
             QueueAddress queue, List<Content> messages, long timeoutMillis) {
+        if (mayLackPositions(queue.broker())) {
+            return withoutPosition(queue.broker());
+        }
         Map<String, String> added = queue.broker().capabilities().sends().addedProperties();
         SendMessageRequestHeaderV2 header = RequestHeaders.sendBatch(
                 queue.topic(), queue.queueId(), QUEUES_OF_NEW_TOPIC, connections.host.millis());
         byte[] body = BatchBody.encode(messages, added);
         Map<String, String> last = messages.get(messages.size() - 1).properties();
-        return call(queue.broker(), RequestCode.SEND_BATCH_MESSAGE, header, body, last, timeoutMillis)
+        return call(queue, RequestCode.SEND_BATCH_MESSAGE, header, body, last, timeoutMillis)
                 .thenApply(response -> responses(queue, response, messages.size()));
     }
 
@@ -199,14 +217,15 @@ public final class SendCalls {
 
     /** @param last the properties of the last message */
     private CompletionStage<RemotingCommand> call(
-            Broker broker,
+            QueueAddress queue,
             int code,
             CommandCustomHeader header,
             byte[] body,
             Map<String, String> last,
             long timeoutMillis) {
+        Broker broker = queue.broker();
         if (broker.mayRebuildQueues()) {
-            return connections.hold(broker);
+            return connections.hold(broker, "may rebuild its queues after a start");
         }
         long sentNanos = connections.host.nanos();
         String master = broker.address();
@@ -237,15 +256,16 @@ public final class SendCalls {
                 .thenCompose(response -> broker.logGeneration() == generation
                                 || resultOf(broker, response).stored() != IsStored.YES
                         ? CompletableFuture.completedStage(response)
-                        : requireInLog(broker, response, last));
+                        : requireInLog(queue, response, last));
     }
 
     /** A log generation has begun during a send, so only the log shows whether the former process has answered. */
     private CompletionStage<RemotingCommand> requireInLog(
-            Broker broker, RemotingCommand sent, Map<String, String> last) {
+            QueueAddress queue, RemotingCommand sent, Map<String, String> last) {
+        Broker broker = queue.broker();
         String[] ids = idsIn(sent);
         String key = last.getOrDefault(MessageProperties.UNIQUE_KEY, "");
-        CommandCustomHeader header = RequestHeaders.messageAt(commitLogOffsetOf(ids[ids.length - 1]));
+        CommandCustomHeader header = RequestHeaders.messageAt(commitLogOffsetOf(ids[ids.length - 1]), queue.topic());
         return connections
                 .read(broker.master(), broker, RequestCode.VIEW_MESSAGE_BY_ID, header)
                 .handle((found, fault) -> {

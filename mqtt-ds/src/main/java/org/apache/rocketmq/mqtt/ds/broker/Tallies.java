@@ -90,7 +90,7 @@ final class Tallies {
                     && response.isStored()
                     && response.position() >= 0
                     && broker.doubts.absences() == absences;
-            long logOffset = counts ? Broker.uncounted(response.position()) : -1;
+            long logOffset = counts ? broker.logOffsetOf(response.position()) : -1;
             entries.forEach(each -> each.end(logOffset));
         });
     }

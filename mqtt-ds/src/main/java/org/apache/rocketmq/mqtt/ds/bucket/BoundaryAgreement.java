@@ -25,7 +25,6 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.Markers;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogBookmarks;
-import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.broker.queue.BoundaryState;
 import org.slf4j.Logger;
@@ -209,16 +208,18 @@ final class BoundaryAgreement {
         return markers.storeAndRead(broker)
                 .thenCompose(first -> markers.storeAndRead(broker))
                 .thenCompose(second -> markers.storeAndRead(broker).thenApply(third -> broker.positionOf(second)))
-                .thenCompose(position -> calls.messageAt(broker, position).thenApply(found -> {
-                    if (found.filter(marker -> marker.getTopic().equals(Boundary.MARKERS))
-                                    .isEmpty()
-                            || !broker.answers()
-                            || !broker.address().equals(master)
-                            || broker.logGeneration() != generation) {
-                        throw new GatewayException(Category.RETRY, broker + ": the markers may be in a former log");
-                    }
-                    return position;
-                }));
+                .thenCompose(position -> calls.messageAt(broker, position, Boundary.MARKERS)
+                        .thenApply(found -> {
+                            if (found.filter(marker -> marker.getTopic().equals(Boundary.MARKERS))
+                                            .isEmpty()
+                                    || !broker.answers()
+                                    || !broker.address().equals(master)
+                                    || broker.logGeneration() != generation) {
+                                throw new GatewayException(
+                                        Category.RETRY, broker + ": the markers may be in a former log");
+                            }
+                            return position;
+                        }));
     }
 
     /** A later log generation may have lost the markers, so that gateways have counted entries behind the position. */
@@ -229,7 +230,7 @@ final class BoundaryAgreement {
                 bookmarkOfWithdrawals,
                 withdrawals,
                 new CommitLogBookmarks(broker.name()).generationKey(),
-                CommitLogState.generationOf(position));
+                broker.generationOf(position));
         return context.bookmarks.saveIf(expected, Map.of(bookmark, position)).thenCompose(isFirst -> {
             if (isFirst) {
                 LOG.info(

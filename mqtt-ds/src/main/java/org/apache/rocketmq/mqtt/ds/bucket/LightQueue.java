@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.bucket;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -105,6 +106,22 @@ public final class LightQueue {
                 ? List.of(wideBucket(boundary))
                 : Stream.concat(earlier.stream(), Stream.of(wideBucket(boundary)))
                         .toList();
+    }
+
+    /** The message that has entered this queue at a log position: see {@link BrokerCalls#messageAt}. */
+    public CompletionStage<Optional<MessageExt>> entryAt(long position) {
+        return calls.withKnownBoundary(broker(), CompletableFuture.completedStage(position))
+                .thenCompose(same -> calls.messageAt(broker(), position, namesAt(position)));
+    }
+
+    /** A session does not store which of these names its message has. */
+    private List<String> namesAt(long position) {
+        String bucket = LmqNames.bucketOf(name());
+        Boundary boundary = broker().boundary();
+        if (boundary != null && position >= boundary.position()) {
+            return List.of(boundary.bucketOf(name()), bucket, name());
+        }
+        return buckets.hasBegun() ? List.of(bucket, name()) : List.of(name(), bucket);
     }
 
     private QueueAddress wideBucket(Boundary boundary) {

@@ -60,6 +60,11 @@ public record EarlierFormats(Nodes nodes) implements Formats {
         return nodes.allSupport(Feature.FORMAT_5);
     }
 
+    /** Earlier releases cut the offsets of a commit log to 50 bits. */
+    public boolean hasLongLogs() {
+        return nodes.allSupport(Feature.FORMAT_6);
+    }
+
     public boolean hasReplays() {
         return nodes.allSupport(Feature.TIMETABLES);
     }

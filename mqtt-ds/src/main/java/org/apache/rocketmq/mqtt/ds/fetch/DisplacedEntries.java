@@ -29,7 +29,6 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.RequestQueue;
-import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.slf4j.Logger;
@@ -340,7 +339,7 @@ public final class DisplacedEntries implements BrokerCalls.Repair {
             return result == null || !result.isMessage
                     ? CompletableFuture.completedStage(null)
                     : broker.referenceReads()
-                            .run(() -> calls.messageAt(broker, result.position))
+                            .run(() -> calls.messageAt(broker, result.position, queue.topic()))
                             .thenAccept(found -> found.ifPresent(message -> restored.put(offset, message)));
         }
 
@@ -354,7 +353,7 @@ public final class DisplacedEntries implements BrokerCalls.Repair {
             copies.forEach((offset, copy) -> {
                 Result result = results.get(offset);
                 if (result != null) {
-                    copy.setCommitLogOffset(CommitLogState.offsetOf(result.position));
+                    copy.setCommitLogOffset(broker.logOffsetOf(result.position));
                 }
             });
             if (isInFile && !unassigned.isEmpty() && !broker.takesMessages()) { // so far, the queue ends before them

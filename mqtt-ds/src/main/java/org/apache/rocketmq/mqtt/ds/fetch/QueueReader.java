@@ -50,9 +50,9 @@ public record QueueReader(
     /** Holds back messages that a failover could make arrive twice. */
     @FunctionalInterface
     public interface Replication {
-        Replication NOT_AWAITED = (broker, position) -> CompletableFuture.completedStage(null);
+        Replication NOT_AWAITED = (broker, position, topic) -> CompletableFuture.completedStage(null);
 
-        CompletionStage<Void> whenAtSlave(Broker broker, long position);
+        CompletionStage<Void> whenAtSlave(Broker broker, long position, String topic);
     }
 
     /**
@@ -196,9 +196,9 @@ public record QueueReader(
     private CompletionStage<Void> whenQos2IsAtSlave(List<StoredMessage> entries, PullResponse response) {
         for (int i = entries.size() - 1; i >= 0; i--) {
             if (hasQos2(entries.get(i))) {
+                MessageExt last = response.messages().get(i);
                 return replication.whenAtSlave(
-                        queue.broker(),
-                        queue.broker().positionOf(response.messages().get(i).getCommitLogOffset()));
+                        queue.broker(), queue.broker().positionOf(last.getCommitLogOffset()), last.getTopic());
             }
         }
         return CompletableFuture.completedStage(null);
@@ -372,7 +372,7 @@ public record QueueReader(
         if (offset < 0) {
             return readPart((int) (-1 - offset), position);
         }
-        return calls.messageAt(queue.broker(), position)
+        return queue.entryAt(position)
                 .thenApply(found -> found.filter(
                                 stored -> MessageCodec.queueNames(stored).contains(queue.name()))
                         .map(stored -> decode(stored, offset, position))
@@ -380,7 +380,7 @@ public record QueueReader(
     }
 
     private CompletionStage<Optional<StoredMessage>> readPart(int number, long position) {
-        return calls.messageAt(queue.broker(), position - number).thenCompose(found -> {
+        return queue.entryAt(position - number).thenCompose(found -> {
             Reference reference = found.map(Reference::decode).orElse(null);
             if (reference == null || !reference.numbersIn(queue.name()).contains(number)) {
                 return CompletableFuture.completedStage(Optional.empty());

@@ -301,7 +301,7 @@ public record Reference(
         }
         ByteBuffer in = ByteBuffer.wrap(body).position(1);
         try {
-            List<Target> targets = new EncodedTargets(in, size, body[0] == OF_SERVICES);
+            List<Target> targets = new EncodedTargets(in, size, body[0] == OF_SERVICES, stored.getCommitLogOffset());
             Map<String, Long> queues = onlyQueue == null ? readQueues(in) : readQueue(in, onlyQueue);
             List<Lifetimes> lifetimes = in.remaining() < size * Long.BYTES
                     ? List.of()
@@ -384,9 +384,11 @@ public record Reference(
         private final ByteBuffer encoded;
         private final int size;
         private final boolean isOfServices;
+        private final long ownLogOffset; // of the reference
 
         /** Moves the buffer behind the targets. */
-        EncodedTargets(ByteBuffer in, int size, boolean isOfServices) {
+        EncodedTargets(ByteBuffer in, int size, boolean isOfServices, long ownLogOffset) {
+            this.ownLogOffset = ownLogOffset;
             this.encoded = in.slice();
             this.size = size;
             this.isOfServices = isOfServices;
@@ -406,7 +408,7 @@ public record Reference(
             ByteBuffer in = encoded.duplicate();
             for (int number = 0; number < size; number++) {
                 skip(in, 1);
-                offsets[number] = in.getLong(in.position() - fromEnd);
+                offsets[number] = CutOffsets.restore(in.getLong(in.position() - fromEnd), ownLogOffset);
             }
             return offsets;
         }
@@ -419,7 +421,7 @@ public record Reference(
                     readName(in),
                     in.getInt(),
                     in.getLong(),
-                    in.getLong(),
+                    CutOffsets.restore(in.getLong(), ownLogOffset),
                     in.getInt(),
                     isOfServices ? new OfService(in.getInt(), in.get() != 0) : null);
         }

@@ -154,8 +154,8 @@ record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, Mess
         CompletionStage<Optional<Long>> search = holder.hasMaster()
                 ? index.find(holder, dispatchTopic, key)
                 : index.findAtSlave(holder, dispatchTopic, key);
-        return search.thenCompose(
-                position -> position.isEmpty() ? none() : cluster.calls().messageAt(holder, position.get()));
+        return search.thenCompose(position ->
+                position.isEmpty() ? none() : cluster.calls().messageAt(holder, position.get(), dispatchTopic));
     }
 
     /** Empty for a reference that lacks the target, which is the message or its copy in a burst. */

@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -64,18 +63,23 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
         Matcher exact = WITH_OFFSET.matcher(key);
         if (exact.matches()) {
             long offset = Long.parseLong(exact.group(2));
-            return either(found, find(topic, exact.group(1), (broker, any) -> readAtOffset(broker, any, offset)));
+            return either(
+                    found, find(topic, exact.group(1), (broker, any, in) -> readAtOffset(broker, any, in, offset)));
         }
         Matcher part = PART.matcher(key);
         if (!part.matches()) {
             return found;
         }
         int number = Integer.parseInt(part.group(2));
-        return either(found, find(topic, part.group(1), (broker, position) -> readPart(broker, position, number)));
+        return either(
+                found, find(topic, part.group(1), (broker, position, in) -> readPart(broker, position, in, number)));
     }
 
-    private CompletionStage<Optional<Found>> find(
-            String topic, String key, BiFunction<Broker, Long, CompletionStage<Optional<Found>>> read) {
+    private interface Read {
+        CompletionStage<Optional<Found>> at(Broker broker, long position, String topic);
+    }
+
+    private CompletionStage<Optional<Found>> find(String topic, String key, Read read) {
         CompletionStage<Optional<Found>> found = CompletableFuture.completedStage(Optional.empty());
         for (Broker broker : cluster.expected()) {
             found = either(
@@ -85,7 +89,7 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
                             () -> positionAt(broker, topic, key)
                                     .thenCompose(position -> position.isEmpty()
                                             ? CompletableFuture.completedStage(Optional.<Found>empty())
-                                            : read.apply(broker, position.get()))));
+                                            : read.at(broker, position.get(), topic))));
         }
         return found;
     }
@@ -110,8 +114,8 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
                 .thenCompose(result -> result);
     }
 
-    private CompletionStage<Optional<Found>> read(Broker broker, long position) {
-        return cluster.calls().messageAt(broker, position).thenCompose(stored -> {
+    private CompletionStage<Optional<Found>> read(Broker broker, long position, String topic) {
+        return cluster.calls().messageAt(broker, position, topic).thenCompose(stored -> {
             Optional<Found> found = stored.flatMap(each -> found(each, broker, position));
             if (found.isPresent()
                     && !found.get().isFromGateway()
@@ -133,8 +137,8 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
     }
 
     /** The message at an offset of the consume queue, if it has the same key as the one at a position. */
-    private CompletionStage<Optional<Found>> readAtOffset(Broker broker, long position, long offset) {
-        return cluster.calls().messageAt(broker, position).thenCompose(any -> {
+    private CompletionStage<Optional<Found>> readAtOffset(Broker broker, long position, String topic, long offset) {
+        return cluster.calls().messageAt(broker, position, topic).thenCompose(any -> {
             if (any.isEmpty()) {
                 return CompletableFuture.completedStage(Optional.empty());
             }
@@ -147,14 +151,14 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
                             .filter(each -> each.getQueueOffset() == offset
                                     && Objects.equals(key, MessageCodec.uniqueKey(each)))
                             .findFirst()
-                            .map(each -> read(broker, broker.positionOf(each.getCommitLogOffset())))
+                            .map(each -> read(broker, broker.positionOf(each.getCommitLogOffset()), topic))
                             .orElseGet(() -> CompletableFuture.completedStage(Optional.empty())));
         });
     }
 
     /** A message of a service, as the reference at a position has added it to light queues. */
-    private CompletionStage<Optional<Found>> readPart(Broker broker, long position, int number) {
-        return cluster.calls().messageAt(broker, position).thenCompose(stored -> {
+    private CompletionStage<Optional<Found>> readPart(Broker broker, long position, String topic, int number) {
+        return cluster.calls().messageAt(broker, position, topic).thenCompose(stored -> {
             Reference reference = stored.map(Reference::decode).orElse(null);
             if (reference == null || number >= reference.targets().size()) {
                 return CompletableFuture.completedStage(Optional.empty());
@@ -183,14 +187,14 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
         return search.thenCompose(position -> position.isEmpty()
                 ? CompletableFuture.completedStage(original)
                 : cluster.calls()
-                        .messageAt(broker, position.get())
+                        .messageAt(broker, position.get(), Reference.topicOf(id))
                         .thenApply(stored -> stored.map(Reference::decode)
-                                .map(reference -> seenThrough(reference, position.get(), original))
+                                .map(reference -> seenThrough(broker, reference, position.get(), original))
                                 .orElse(original)));
     }
 
-    private static Found seenThrough(Reference reference, long position, Found original) {
-        int number = reference.numberOf(Broker.uncounted(original.position()));
+    private static Found seenThrough(Broker broker, Reference reference, long position, Found original) {
+        int number = reference.numberOf(broker.logOffsetOf(original.position()));
         if (number < 0) {
             return original;
         }

@@ -24,6 +24,10 @@ public record BrokerProblem(String broker, String address, Cause cause, String d
         DISK_FULL("has a full disk", "Free or add space until less than 85 % is used, or lower its fileReservedTime"),
         TOO_FEW_REPLICAS("has too few replicas in sync", "Start its slaves, or check their disks and network"),
         REFUSES("refuses messages", "See its log, and check its disk"),
+        REFUSES_READS(
+                "refuses a kind of read",
+                "Messages that need it wait. If a right is missing, bin/mqtt.sh check prints the commands that grant it."
+                        + " After an upgrade of RocketMQ, look for a newer gateway"),
         SLOW("is slow or hangs", "Check its processor time, disk and network, or add a broker"),
         READ_ONLY(
                 "is read-only",
@@ -53,7 +57,15 @@ public record BrokerProblem(String broker, String address, Cause cause, String d
                 "has used a quarter of its budget of names",
                 "At half, all devices share buckets for good: RocketMQ consumers of a light queue get no further messages of"
                         + " gateways, and a restore of an older backup skips messages. To avoid that, raise the broker's heap and"
-                        + " maxRocksDbLightQueues");
+                        + " maxRocksDbLightQueues"),
+        LOG_NEARS_LIMIT(
+                "has a commit log that nears its limit",
+                "At the limit, no messages are stored there. Upgrade all gateways, and remove compatibleWith. If that is"
+                        + " done, replace it with a broker of another name"),
+        LOG_TOO_LONG(
+                "has a commit log that has reached its limit",
+                "Messages go to other brokers, or are refused. Upgrade all gateways, and remove compatibleWith. If that"
+                        + " is done, replace it with a broker of another name");
 
         private final String state;
         private final String remedy;
@@ -80,6 +92,7 @@ public record BrokerProblem(String broker, String address, Cause cause, String d
         return cause != Cause.READ_ONLY
                 && cause != Cause.INDEX_BEHIND
                 && cause != Cause.FEW_LIGHT_QUEUES
-                && cause != Cause.BOUNDARY_AHEAD;
+                && cause != Cause.BOUNDARY_AHEAD
+                && cause != Cause.LOG_NEARS_LIMIT;
     }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.compat.ClusterFormats;
 import org.apache.rocketmq.mqtt.common.internal.host.FairShares;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
@@ -32,6 +33,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.jspecify.annotations.Nullable;
@@ -201,14 +203,33 @@ public final class LogReplays implements Replays, AutoCloseable {
     }
 
     private CompletionStage<Optional<StoredMessage>> read(Delivery.Queued message, Broker broker) {
-        return context.cluster
-                .calls()
-                .messageAt(broker, message.place() - message.offset())
+        long position = message.place() - message.offset();
+        BrokerCalls calls = context.cluster.calls();
+        return calls.messageAt(broker, position)
+                .exceptionallyCompose(fault -> GatewayException.of(fault).category() == Category.REFUSED
+                        ? CompletableFuture.supplyAsync(this::possibleTopics, thread)
+                                .thenCompose(topics -> calls.messageAt(broker, position, topics))
+                        : CompletableFuture.failedStage(fault))
                 .thenApply(found -> found.stream()
                         .flatMap(read -> LogEntry.in(read, broker, context.parents, topic -> true).stream())
                         .filter(entry -> entry.position() == message.place())
                         .map(LogEntry::stored)
                         .findFirst());
+    }
+
+    /**
+     * A session does not store the topic of a replayed message, and the replay may have ended. If a broker wants to be told
+     * the topic, it is asked for each one that devices reach, beginning with those of running replays.
+     */
+    private List<String> possibleTopics() {
+        ParentTopics parents = context.parents;
+        Stream<String> listed = context.cluster.routes().listed().stream()
+                .filter(topic ->
+                        parents.isOpen(topic) && context.cluster.openTopics().isOpen(topic));
+        return Stream.concat(histories.keySet().stream().sorted(), listed.sorted())
+                .flatMap(topic -> Stream.of(topic, parents.defaultBeside(topic)))
+                .distinct()
+                .toList();
     }
 
     @Override

@@ -22,7 +22,6 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
-import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
@@ -244,12 +243,9 @@ final class BurstWriter {
     }
 
     private Item itemOf(Unlisted message) {
-        Publication.Send send = message.publication().original();
-        QueueAddress queue = message.stored().queue();
-        String topic = queue == null
-                ? senders.context().topics().storedIn(send.sender().parent())
-                : queue.topic();
-        return Item.of(topic, message.stored(), message.publication().message(), send.queues());
+        Publication publication = message.publication();
+        return Item.of(
+                message.stored(), publication.message(), publication.original().queues());
     }
 
     /**
@@ -316,19 +312,16 @@ final class BurstWriter {
         }
         Publication.Send copy = prepareCopy(publication, true);
         senders.searchEarly(copy); // beside the search for the reference, because the next message waits for both
-        return senders.context()
-                .calls()
-                .messageAt(stored.broker(), stored.position())
-                .thenCompose(found -> {
-                    String id = found.map(Reference::idIn).orElse(null);
-                    if (id == null) {
-                        return CompletableFuture.completedStage(null);
-                    }
-                    return findReference(id, stored)
-                            .thenCompose(reference -> reference.isEmpty()
-                                    ? store(publication, stored, copy)
-                                    : addWhereReferenceLacks(publication, stored, reference.get()));
-                });
+        return stored.read(senders.context().calls()).thenCompose(found -> {
+            String id = found.map(Reference::idIn).orElse(null);
+            if (id == null) {
+                return CompletableFuture.completedStage(null);
+            }
+            return findReference(id, stored)
+                    .thenCompose(reference -> reference.isEmpty()
+                            ? store(publication, stored, copy)
+                            : addWhereReferenceLacks(publication, stored, reference.get()));
+        });
     }
 
     private CompletionStage<Optional<Stored>> findReference(String id, Stored message) {
@@ -344,25 +337,21 @@ final class BurstWriter {
     }
 
     private CompletionStage<Void> addWhereReferenceLacks(Publication publication, Stored message, Stored reference) {
-        return senders.context()
-                .calls()
-                .messageAt(reference.broker(), reference.position())
-                .thenCompose(found -> {
-                    Reference content = found.map(Reference::decode).orElse(null);
-                    int number = content == null ? -1 : content.numberOf(Broker.uncounted(message.position()));
-                    if (content == null || number < 0) {
-                        return copy(publication, message, true);
-                    }
-                    List<QueueName> queues = publication.queues().stream()
-                            .filter(queue -> content.numbersIn(queue.value()).contains(number))
-                            .toList();
-                    senders.announce(queues, reference.broker(), reference.position() + number, null);
-                    storedReferences.add(
-                            publication, message, reference); // its own gateway may not know that it is stored
-                    return senders.dropped()
-                            .queuesWithout(reference)
-                            .thenCompose(
-                                    lacking -> senders.replaceEntries(publication, publication.original(), lacking));
-                });
+        return reference.read(senders.context().calls()).thenCompose(found -> {
+            Reference content = found.map(Reference::decode).orElse(null);
+            int number =
+                    content == null ? -1 : content.numberOf(message.broker().logOffsetOf(message.position()));
+            if (content == null || number < 0) {
+                return copy(publication, message, true);
+            }
+            List<QueueName> queues = publication.queues().stream()
+                    .filter(queue -> content.numbersIn(queue.value()).contains(number))
+                    .toList();
+            senders.announce(queues, reference.broker(), reference.position() + number, null);
+            storedReferences.add(publication, message, reference); // its own gateway may not know that it is stored
+            return senders.dropped()
+                    .queuesWithout(reference)
+                    .thenCompose(lacking -> senders.replaceEntries(publication, publication.original(), lacking));
+        });
     }
 }

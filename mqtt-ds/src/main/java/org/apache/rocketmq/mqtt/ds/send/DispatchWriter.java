@@ -222,8 +222,7 @@ final class DispatchWriter implements ReferenceStore {
     private Prepared referenceToCopies(Step step, List<Outgoing> copies, Broker home) {
         List<Item> items = new ArrayList<>(copies.size());
         for (Entry each : step.entries()) {
-            items.add(Item.of(
-                    senderOf(step).parent(), copies.get(items.size()).stored.join(), each.message(), each.queues()));
+            items.add(Item.of(copies.get(items.size()).stored.join(), each.message(), each.queues()));
         }
         return prepare(ReferenceWriter.referenceTo(idOf(step), items), items, step, home);
     }
@@ -374,23 +373,20 @@ final class DispatchWriter implements ReferenceStore {
     }
 
     private CompletionStage<Optional<Found>> read(Stored stored) {
-        return senders.context()
-                .calls()
-                .messageAt(stored.broker(), stored.position())
-                .thenCompose(message -> {
-                    Reference reference = message.map(Reference::decode).orElse(null);
-                    if (reference == null) {
-                        return CompletableFuture.completedStage(NO_REFERENCE);
-                    }
-                    List<String> keys = message.filter(any -> !reference.isOfServices())
-                            .map(OnceKeys::of)
-                            .map(OnceKeys::keys)
-                            .orElse(List.of());
-                    announceFound(reference, stored);
-                    return whenAtSlave(stored)
-                            .thenCompose(copied -> senders.dropped().queuesWithout(stored))
-                            .thenApply(dropped -> Optional.of(new Found(reference, keys, dropped)));
-                });
+        return stored.read(senders.context().calls()).thenCompose(message -> {
+            Reference reference = message.map(Reference::decode).orElse(null);
+            if (reference == null) {
+                return CompletableFuture.completedStage(NO_REFERENCE);
+            }
+            List<String> keys = message.filter(any -> !reference.isOfServices())
+                    .map(OnceKeys::of)
+                    .map(OnceKeys::keys)
+                    .orElse(List.of());
+            announceFound(reference, stored);
+            return whenAtSlave(stored)
+                    .thenCompose(copied -> senders.dropped().queuesWithout(stored))
+                    .thenApply(dropped -> Optional.of(new Found(reference, keys, dropped)));
+        });
     }
 
     private CompletionStage<Void> whenAtSlave(Stored stored) {

@@ -68,7 +68,7 @@ record DroppedEntries(BrokerCalls calls) {
         if (broker.boundary() == null && !mayLackFiles(broker)) {
             return CompletableFuture.completedStage(Set.of());
         }
-        return calls.messageAt(broker, message.position())
+        return message.read(calls)
                 .thenCompose(found -> found.isEmpty()
                         ? CompletableFuture.completedStage(Set.<String>of())
                         : queuesWithout(broker, found.get()))

@@ -155,7 +155,7 @@ final class DuplicateCheck {
         if (broker.isRemoved()) { // a route or a slave is left
             return calls.keys()
                     .findAtSlave(broker, topic, key)
-                    .thenApply(position -> position.map(at -> new Stored(broker, at)));
+                    .thenApply(position -> position.map(at -> new Stored(broker, at, topic)));
         }
         CompletionStage<Optional<Long>> atMaster = broker.hasMaster()
                 ? findAtMaster(broker, topic, queue, sought)
@@ -171,7 +171,7 @@ final class DuplicateCheck {
                             return copied;
                         }))
                 .thenCompose(position -> position)
-                .thenApply(position -> position.map(at -> new Stored(broker, at)));
+                .thenApply(position -> position.map(at -> new Stored(broker, at, topic)));
     }
 
     /** Uses the connection of the sends first: the answer shows that the broker has read all earlier sends. */

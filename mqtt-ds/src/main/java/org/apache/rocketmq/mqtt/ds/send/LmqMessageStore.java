@@ -191,13 +191,13 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
     }
 
     /** See {@link ReplicationWaiter#awaitRead}. A master may have shown the message just before it failed. */
-    public CompletionStage<Void> whenAtSlave(Broker broker, long position) {
+    public CompletionStage<Void> whenAtSlave(Broker broker, long position, String topic) {
         if (replication == null || !broker.hasSlave() || broker.showsOnlyCopiedMessages()) {
             return CompletableFuture.completedStage(null);
         }
         return broker.answers()
                 ? replication.awaitRead(broker, position)
-                : senders.cluster().calls().messageAt(broker, position).thenApply(atSlave -> null);
+                : senders.cluster().calls().messageAt(broker, position, topic).thenApply(atSlave -> null);
     }
 
     @Override

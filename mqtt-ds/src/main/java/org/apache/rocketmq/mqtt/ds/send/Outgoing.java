@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.store.FirstWillAttempt;
 import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
@@ -22,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
@@ -60,11 +62,22 @@ final class Outgoing {
      * @param queue null if a search found the message
      * @param queueOffset -1 if it is not known
      */
-    record Stored(Broker broker, long position, @Nullable QueueAddress queue, long queueOffset, Recipients recipients) {
+    record Stored(
+            Broker broker,
+            long position,
+            String topic,
+            @Nullable QueueAddress queue,
+            long queueOffset,
+            Recipients recipients) {
 
         /** A message that a search found. */
-        Stored(Broker broker, long position) {
-            this(broker, position, null, -1, Recipients.UNKNOWN);
+        Stored(Broker broker, long position, String topic) {
+            this(broker, position, topic, null, -1, Recipients.UNKNOWN);
+        }
+
+        /** Empty if the broker does not have the message any more. */
+        CompletionStage<Optional<MessageExt>> read(BrokerCalls calls) {
+            return calls.messageAt(broker, position, topic);
         }
 
         boolean isLost() {

@@ -33,12 +33,12 @@ record ReferenceWriter(Senders senders, RecentBursts recent, Meters.Counter refe
     /** A stored message, its log position, and the light queues that get it. */
     record Item(Reference.Target target, long position, Message message, Collection<QueueName> queues) {
         /** For a message that this gateway has stored or found in a RocketMQ topic. */
-        static Item of(String topic, Stored stored, Message message, Collection<QueueName> queues) {
+        static Item of(Stored stored, Message message, Collection<QueueName> queues) {
             QueueAddress queue = stored.queue();
             int queueId = queue == null ? 0 : queue.queueId();
-            long logOffset = Broker.uncounted(stored.position());
+            long logOffset = stored.broker().logOffsetOf(stored.position());
             Reference.Target target =
-                    new Reference.Target(topic, queueId, stored.queueOffset(), logOffset, message.weight());
+                    new Reference.Target(stored.topic(), queueId, stored.queueOffset(), logOffset, message.weight());
             return new Item(target, stored.position(), message, queues);
         }
     }

@@ -105,9 +105,7 @@ final class RouteRequestWriter {
                 .skip(1)
                 .flatMap(send -> send.queues().stream())
                 .toList();
-        return senders.context()
-                .calls()
-                .messageAt(original.broker(), original.position())
+        return original.read(senders.context().calls())
                 .thenApply(found -> found.flatMap(message -> RouteRequest.neededBy(message, copied)))
                 .exceptionally(fault -> {
                     if (GatewayException.of(fault).category() == Category.RETRY) {

@@ -418,7 +418,12 @@ record SendAttempts(SenderKey key, SendContext context) {
                         context.calls().keys().stored(home.broker(), home.topic(), uniqueKey, message.body.length);
                     }
                     Stored stored = new Stored(
-                            home.broker(), response.position(), home, response.queueOffset(), sent.recipients());
+                            home.broker(),
+                            response.position(),
+                            home.topic(),
+                            home,
+                            response.queueOffset(),
+                            sent.recipients());
                     boolean isAtSlave = response.result() == SendResult.STORED
                             && home.broker().capabilities().waitsForSlave();
                     return acknowledged(message, home, stored, isAtSlave);

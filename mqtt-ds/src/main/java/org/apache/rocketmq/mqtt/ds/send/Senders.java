@@ -208,7 +208,7 @@ record Senders(
 
     /** It may be in other queues than it would be now, or in none. Readers would wait for an entry that never comes. */
     private CompletionStage<Stored> announceFound(Send send, Stored stored) {
-        return context.calls().messageAt(stored.broker(), stored.position()).handle((found, fault) -> {
+        return stored.read(context.calls()).handle((found, fault) -> {
             if (fault != null) {
                 LOG.debug("broker={} does not show the queues of a message: {}", stored.broker(), fault.toString());
             } else if (found.isPresent()) {

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse.Outcome;
@@ -52,6 +53,11 @@ final class FakeConsumeQueue implements ConsumeQueue {
 
     static Map<Integer, Long> endsOf(List<FakeConsumeQueue> queues) {
         return queues.stream().collect(Collectors.toMap(each -> each.id, each -> (long) each.messages.size()));
+    }
+
+    /** Other topics get so many bytes. */
+    void skipLog(long bytes) {
+        Brokers.endsAt(broker, commitLogEnd.addAndGet(bytes));
     }
 
     /** Stores a message and ends the held pull. */

@@ -74,6 +74,26 @@ final class MergingReaderTest {
     }
 
     @Test
+    void doesNotTakeAnOffsetThatAnEarlierReleaseHasCutForANewTopic() {
+        queue.skipLog(1L << 50);
+        MergingReader reader = started();
+        queue.store("old 1");
+        queue.store("old 2");
+        assertThat(reader.assign(List.of()).toCompletableFuture()).isCompleted();
+        Map<String, Long> saved = checkpoints.unsaved();
+        assertThat(saved.values()).anyMatch(offset -> offset >= 1L << 50);
+        saved.replaceAll((name, offset) -> offset % (1L << 50));
+        checkpoints.load(saved, "h", topic -> true);
+        queue.held.clear();
+        handled.clear();
+        queue.store("new");
+
+        started();
+
+        assertThat(handled).containsExactly("new");
+    }
+
+    @Test
     void countsAndSkipsAMessageThatCannotBeHandled() {
         faults.put("bad", new IllegalStateException("on purpose"));
         MergingReader reader = started();

@@ -17,7 +17,6 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
-import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.junit.jupiter.api.AfterEach;
@@ -56,7 +55,7 @@ final class KeyIndexTest {
 
         keys.stored(broker, topic, "earlier", 1);
 
-        assertThat(done(keys.lastIndexed(broker))).isGreaterThanOrEqualTo(CommitLogState.offsetOf(last));
+        assertThat(done(keys.lastIndexed(broker))).isGreaterThanOrEqualTo(broker.logOffsetOf(last));
     }
 
     private long send(Broker broker, String key) throws Exception {

@@ -349,7 +349,7 @@ public final class ScriptedServer implements AutoCloseable {
         });
     }
 
-    private static byte[] encoded(long commitLogOffset, int bytes, String key) {
+    static byte[] encoded(long commitLogOffset, int bytes, String key) {
         MessageExt message = new MessageExt();
         message.setTopic("other");
         message.setBody(new byte[1]);

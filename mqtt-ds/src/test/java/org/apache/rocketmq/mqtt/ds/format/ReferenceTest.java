@@ -39,6 +39,25 @@ final class ReferenceTest {
     }
 
     @Test
+    void restoresOffsetsThatEarlierReleasesHaveCutTo50Bits() {
+        long step = 1L << 50;
+        List<Long> whole = List.of(5 * step - 300, 5 * step, 5 * step + 300);
+        for (long mask : List.of(step - 1, -1L)) {
+            List<Target> targets = whole.stream()
+                    .map(offset -> new Target("t", 0, 0, offset & mask, 300))
+                    .toList();
+            MessageExt stored = stored(new Reference(BURST.id(), targets, Map.of("%LMQ%a", 7L)));
+            stored.setCommitLogOffset(5 * step + 600);
+
+            Reference read = Reference.decode(stored);
+
+            assertThat(read.targets()).map(Target::logOffset).isEqualTo(whole);
+            assertThat(read.contentId().logOffsets().array())
+                    .containsExactly(whole.stream().mapToLong(Long::longValue).toArray());
+        }
+    }
+
+    @Test
     void readsOnlyTheQueueOfItsReader() {
         assertThat(Reference.decode(stored(BURST), "%LMQ%b"))
                 .isEqualTo(new Reference(BURST.id(), BURST.targets(), Map.of("%LMQ%b", 6L)));

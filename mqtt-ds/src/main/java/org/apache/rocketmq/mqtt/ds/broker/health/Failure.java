@@ -45,7 +45,7 @@ public record Failure(Cause cause, boolean isAnswer, String detail) {
                 : new Failure(Cause.REFUSES, true, detailOf(text));
     }
 
-    private static String detailOf(String text) {
+    static String detailOf(String text) {
         String shown = text.substring(0, Math.min(text.length(), LONGEST_DETAIL));
         return PlainText.of(shown, ' ').replaceAll(" +", " ");
     }

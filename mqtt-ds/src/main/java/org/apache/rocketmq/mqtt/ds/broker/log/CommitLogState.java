@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.ds.broker.log;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A broker can lose part of its log: its disk is replaced, or a slave that was behind becomes the master. New
  * messages then get the offsets of lost ones. To keep the order, each loss starts a new <em>log generation</em>, and a
- * <em>log position</em> consists of the generation and the offset.
+ * <em>log position</em> is the offset plus 2^50 for each generation. Offsets can be larger than that step, so only this
+ * state can take a position apart again.
  *
  * @param starts offsets at which this generation and those before it start, the latest first. Messages that survive a
  *     loss keep their positions
@@ -27,23 +30,63 @@ public record CommitLogState(
     /** Messages that survive more losses than this get new positions, and are delivered again. */
     static final int MAX_STARTS = 64;
 
-    /** The lower bits of a position hold the offset: up to a petabyte of commit log. */
-    private static final int OFFSET_BITS = 50;
+    /** What each generation adds to an offset. It is part of the stored format. */
+    public static final long STEP = 1L << 50;
 
-    /** Half of the generations that fit into a position. */
-    private static final long MANY_GENERATIONS = 1L << (Long.SIZE - OFFSET_BITS - 2);
+    /**
+     * The mark is polled, and a log needs two months at 50 MB/s to grow this much. So no position of the present generation
+     * is further beyond the mark, and the next generation begins at twice this distance.
+     */
+    private static final long HORIZON = 1L << 48;
+
+    /**
+     * Half of all positions: 4,096 generations, or 100 years with 40 new masters each. At 50 MB/s, 100 years of log take
+     * as many positions as 140 generations.
+     */
+    private static final long MANY_POSITIONS = 1L << 62;
+
+    /** Leaves 256 generations in which the stored messages can still be read. */
+    private static final long LAST_POSITION = Long.MAX_VALUE - 256 * STEP;
+
+    /** Releases before format 6 lose messages from offset 2^50 on. These leave a month and 20 minutes at 50 MB/s. */
+    private static final long LONG_FOR_FORMAT_5 = STEP - (1L << 47);
+
+    private static final long LAST_OF_FORMAT_5 = STEP - (1L << 36);
+
+    /** How many further messages can get a log position. */
+    public enum Room {
+        AMPLE,
+        SHORT,
+        NONE
+    }
 
     /** An offset combined with the number of a generation. */
     public static long combine(long generation, long offset) {
-        return (generation << OFFSET_BITS) + offset;
+        return generation * STEP + offset;
     }
 
-    public static long generationOf(long position) {
-        return position >> OFFSET_BITS;
+    /** The first position of the present generation. */
+    public long firstPosition() {
+        return combine(generation, starts.get(0));
     }
 
-    public static long offsetOf(long position) {
-        return position & ((1L << OFFSET_BITS) - 1);
+    /** Whether a position is from a generation that this state lacks. The next two methods cannot take it apart. */
+    public boolean isOfLaterGeneration(long position) {
+        return position > mark && position - HORIZON > Math.max(0, mark);
+    }
+
+    public long generationOf(long position) {
+        int earlier = 0;
+        while (earlier < starts.size() && position < combine(generation - earlier, starts.get(earlier))) {
+            earlier++;
+        }
+        return generation - earlier;
+    }
+
+    /** The inverse of {@link #positionOf}. If the message is lost, the offset that results has another position now. */
+    public long offsetOf(long position) {
+        long offset = position - combine(generationOf(position), 0);
+        return offset < 0 ? Math.floorMod(offset, STEP) : offset; // its generation is too old to be known
     }
 
     public long positionOf(long offset) {
@@ -68,7 +111,21 @@ public record CommitLogState(
 
     /** Whether a generation may start although no loss is certain. */
     boolean hasSpareGenerations() {
-        return generation < MANY_GENERATIONS;
+        return mark < MANY_POSITIONS;
+    }
+
+    /** @param hasLongLogs whether all gateways can read offsets from 2^50 on */
+    public Room room(boolean hasLongLogs) {
+        long end = hasLongLogs || mark < 0 ? 0 : offsetOf(mark);
+        if (isExhausted() || end >= LAST_OF_FORMAT_5) {
+            return Room.NONE;
+        }
+        return hasSpareGenerations() && end < LONG_FOR_FORMAT_5 ? Room.AMPLE : Room.SHORT;
+    }
+
+    /** Whether no release has positions for further messages. */
+    public boolean isExhausted() {
+        return mark >= LAST_POSITION;
     }
 
     /** A message at this position is stored. */
@@ -112,12 +169,24 @@ public record CommitLogState(
         return nextGeneration(isNewStore ? 0 : offset, offset, nowMillis);
     }
 
-    /** The log has other messages than before from the offset {@code start} to its {@code end}. */
+    /**
+     * The log has other messages than before from the offset {@code start} to its {@code end}. If a very long log is lost,
+     * several generations begin at once, so that the new messages come after all earlier positions.
+     *
+     * @throws GatewayException FATAL, if no positions are left
+     */
     public CommitLogState nextGeneration(long start, long end, long nowMillis) {
-        List<Long> all = Stream.concat(Stream.of(start), starts.stream())
+        long lost = Math.max(0, offsetOf(Math.max(0, mark)) - start);
+        long steps = (lost + 2 * HORIZON) / STEP + 1;
+        if (generation + steps + end / STEP >= Long.MAX_VALUE / STEP) {
+            throw new GatewayException(
+                    Category.FATAL, "a broker has used all log positions (expected: a broker with a new brokerName)");
+        }
+        List<Long> all = Stream.concat(Stream.generate(() -> start).limit(steps), starts.stream())
                 .limit(MAX_STARTS)
                 .toList();
-        return new CommitLogState(generation + 1, all, combine(generation + 1, end), firstMark, term, later(nowMillis));
+        long next = generation + steps;
+        return new CommitLogState(next, all, combine(next, end), firstMark, term, later(nowMillis));
     }
 
     /** The state to store before the first mark is used; null if there is a first mark. */

@@ -16,19 +16,17 @@ public final class LogStart {
     private volatile @Nullable Answer last;
     private final AtomicLong renewedAtNanos = new AtomicLong();
 
-    private record Answer(long askedAtNanos, long offset) {}
+    private record Answer(long askedAtNanos, long position) {}
 
-    public void reported(long askedAtNanos, long offset) {
+    public void reported(long askedAtNanos, long position) {
         renewedAtNanos.set(askedAtNanos);
-        last = new Answer(askedAtNanos, offset);
+        last = new Answer(askedAtNanos, position);
     }
 
     /** Whether the log still had a position a few minutes ago. False if that is not known. */
     public boolean keeps(long position, long nowNanos) {
         Answer known = last;
-        return known != null
-                && nowNanos - known.askedAtNanos < 2 * RENEWAL_NANOS
-                && CommitLogState.offsetOf(position) >= known.offset;
+        return known != null && nowNanos - known.askedAtNanos < 2 * RENEWAL_NANOS && position >= known.position;
     }
 
     /** Whether the caller has to ask the broker again. */

@@ -107,7 +107,7 @@ public record ReferencedMessages(BrokerCalls calls, Broker broker) {
 
     private CompletionStage<Void> readAlone(Reference.Target target, Map<Long, MessageExt> found) {
         return broker.referenceReads()
-                .run(() -> calls.messageAt(broker, broker.positionOf(target.logOffset())))
+                .run(() -> calls.messageAt(broker, broker.positionOf(target.logOffset()), target.topic()))
                 .thenAccept(message -> message.ifPresent(each -> found.put(target.logOffset(), each)));
     }
 

@@ -7,7 +7,6 @@ import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
-import org.apache.rocketmq.remoting.rpc.TopicRequestHeader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +15,9 @@ import org.slf4j.LoggerFactory;
 public record AccessDenial(LogThrottle throttle) {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessDenial.class);
+
+    /** Since 5.5.1, a broker answers this to a read by position with a wrong topic, also without access control. */
+    private static final String OTHER_TOPIC = "The topic does not match";
 
     private record Missing(String server, String right) {}
 
@@ -29,17 +31,26 @@ public record AccessDenial(LogThrottle throttle) {
         return switch (response.getCode()) {
             case ResponseCode.SYSTEM_ERROR -> isIn(response.getRemark());
             case ResponseCode.NO_PERMISSION ->
-                Stream.of("the broker[", "the topic[", "recall failed")
+                Stream.of("the broker[", "the topic[", "recall failed", OTHER_TOPIC)
                         .noneMatch(String.valueOf(response.getRemark())::startsWith);
             default -> false;
         };
     }
 
+    /** Whether the message at a position is neither in the topic that the request has named, nor in such a light queue. */
+    public static boolean isOfOtherTopic(RemotingCommand response) {
+        return response.getCode() == ResponseCode.NO_PERMISSION
+                && String.valueOf(response.getRemark()).startsWith(OTHER_TOPIC);
+    }
+
     /** @return whether it was logged */
     boolean check(String server, int request, @Nullable CommandCustomHeader header, RemotingCommand response) {
-        if (response.getCode() == ResponseCode.SUCCESS
-                || request == RequestCode.GET_CONSUME_STATS // it only saves requests
-                || !isIn(response)
+        if (!isIn(response)) {
+            return false;
+        }
+        String topic = RequestHeaders.topicOf(header);
+        if (request == RequestCode.GET_CONSUME_STATS // it only saves requests
+                || (request == RequestCode.VIEW_MESSAGE_BY_ID && topic.isEmpty()) // no right would help
                 || !throttle.isDue(new Missing(server, right(request)))) {
             return false;
         }
@@ -47,7 +58,7 @@ public record AccessDenial(LogThrottle throttle) {
                 "server={} denies access: topic={} right={} (expected: granted to the user of rocketmqAccessKey, with the"
                         + " commands that bin/mqtt.sh check prints): {}",
                 server,
-                header instanceof TopicRequestHeader named ? named.getTopic() : "-",
+                topic.isEmpty() ? "-" : topic,
                 right(request),
                 response.getRemark());
         return true;

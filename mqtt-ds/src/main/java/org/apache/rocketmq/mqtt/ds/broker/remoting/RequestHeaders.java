@@ -12,6 +12,7 @@ import org.apache.rocketmq.common.sysflag.PullSysFlag;
 import org.apache.rocketmq.common.topic.TopicValidator;
 import org.apache.rocketmq.mqtt.ds.capability.AccessRights;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.header.CreateTopicRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.GetConsumeStatsRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.GetMaxOffsetRequestHeader;
@@ -23,6 +24,8 @@ import org.apache.rocketmq.remoting.protocol.header.RecallMessageRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.SearchOffsetRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.SendMessageRequestHeaderV2;
 import org.apache.rocketmq.remoting.protocol.header.ViewMessageRequestHeader;
+import org.apache.rocketmq.remoting.rpc.TopicRequestHeader;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the headers of requests that more than one class sends. */
 public final class RequestHeaders {
@@ -135,8 +138,18 @@ public final class RequestHeaders {
         return header;
     }
 
-    public static ViewMessageRequestHeader messageAt(long commitLogOffset) {
+    /** The topic or light queue that a request names; empty if it names none. */
+    public static String topicOf(@Nullable CommandCustomHeader header) {
+        String topic = header instanceof TopicRequestHeader named
+                ? named.getTopic()
+                : header instanceof ViewMessageRequestHeader view ? view.getTopic() : null;
+        return topic == null ? "" : topic;
+    }
+
+    /** @param topic of the message, or a light queue that it names; empty if that is not known */
+    public static ViewMessageRequestHeader messageAt(long commitLogOffset, String topic) {
         ViewMessageRequestHeader header = new ViewMessageRequestHeader();
+        header.setTopic(topic.isEmpty() ? null : topic);
         header.setOffset(commitLogOffset);
         return header;
     }

@@ -109,7 +109,7 @@ public final class TrialMessages {
     }
 
     public CompletionStage<TrialResult> readByPosition() {
-        return ask(RequestCode.VIEW_MESSAGE_BY_ID, RequestHeaders.messageAt(logOffset), this::hasMessage);
+        return ask(RequestCode.VIEW_MESSAGE_BY_ID, RequestHeaders.messageAt(logOffset, topic), this::hasMessage);
     }
 
     public CompletionStage<TrialResult> readByKey() {
