@@ -15,8 +15,9 @@ DIST=$OLD/distribution/target/rocketmq-mqtt
 die() { echo "record-data.sh: $*" >&2; exit 1; }
 
 WORK=$(mktemp -d "${TMPDIR:-/tmp}/record-data.XXXXXX") || exit 1
-WRITER=''
+WRITER='' LAST_WRITER=''
 finish() {
+    [ -z "$LAST_WRITER" ] || kill -9 "$LAST_WRITER" 2>/dev/null
     [ -z "$WRITER" ] || kill -9 "$WRITER" 2>/dev/null
     "$DIST/bin/mqtt.sh" stop
     rm -rf "$WORK"
@@ -51,11 +52,15 @@ fi
 # shellcheck disable=SC2046,SC2086
 set -- ${PORTS:-$("$OLD/mqtt-bench/bench.sh" ports 4)}
 export MQTT_MQTT_PORT="$1" MQTT_EXPORTER_PORT="$2" MQTT_EMBEDDED_NAMESRV_PORT="$3" MQTT_EMBEDDED_BROKER_PORT="$4"
-WRITERS=$NEW/distribution/target/test-classes:$NEW/mqtt-cs/target/test-classes:$NEW/mqtt-common/target/classes
+WRITERS=$NEW/distribution/target/test-classes:$NEW/mqtt-cs/target/test-classes:$NEW/mqtt-common/target/test-classes:$NEW/mqtt-common/target/classes
 
 # Builds with tenants have format 4.
 FLEETS=''
 if [ -n "$MQTT5" ] && "$DIST/bin/mqttctl" help | grep -q 'tenants add'; then FLEETS=yes; fi
+
+# Builds with bridges that relay have format 5.
+FORMAT_5=''
+if [ -n "$FLEETS" ] && "$DIST/bin/mqttctl" help | grep -q -e --relay; then FORMAT_5=yes; fi
 
 # write_fleet STEP [PORT]
 write_fleet() {
@@ -96,6 +101,21 @@ if [ -n "$FLEETS" ]; then
     write_fleet sessions "$(sed -n 's/.*amqp:\/\/[0-9.]*:\([0-9]*\).*/\1/p' "$WORK/run/gateway.ready")"
 fi
 
+if [ -n "$FORMAT_5" ]; then
+    # A partial rule makes the metadata keep the replaced rules.
+    printf '%s\n' 'allow subscribe user=carol client~=^meter-[0-9]+$ topic=meters/#' 'allow partial user=erin' >>"$WORK/rules"
+    ctl rules set "$WORK/rules"
+    ctl forwards bridge relay "mqtt://127.0.0.1:$MQTT_MQTT_PORT" 'out:unused/#' --relay --no-queueQos0
+fi
+
+# await_stored FILE PID: until the writer with this output has stored its data
+await_stored() {
+    until grep -q stored "$1"; do
+        kill -0 "$2" 2>/dev/null || die "the clients failed (above)"
+        sleep 0.1
+    done
+}
+
 # serve MESSAGE: from a backend service
 serve() {
     "$DIST/bin/example.sh" RocketMqProducer --namesrv "127.0.0.1:$MQTT_EMBEDDED_NAMESRV_PORT" --topic data --mqtt-topic data/x --payload "$1" || exit 1
@@ -103,10 +123,13 @@ serve() {
 
 java -cp "$WRITERS" org.apache.rocketmq.mqtt.launcher.e2e.FormerDataWriter "$MQTT_MQTT_PORT" "$MQTT5" >"$WORK/writer.out" &
 WRITER=$!
-until grep -q stored "$WORK/writer.out"; do
-    kill -0 "$WRITER" 2>/dev/null || die "the clients failed (above)"
-    sleep 0.1
-done
+await_stored "$WORK/writer.out" "$WRITER"
+if [ -n "$FORMAT_5" ]; then
+    mkfifo "$WORK/to-kill" || exit 1
+    java -cp "$WRITERS" org.apache.rocketmq.mqtt.launcher.e2e.FormerFormat5Writer "$MQTT_MQTT_PORT" "$WORK/to-kill" >"$WORK/last-writer.out" &
+    LAST_WRITER=$!
+    await_stored "$WORK/last-writer.out" "$LAST_WRITER"
+fi
 if [ -n "$MQTT5" ]; then
     "$DIST/bin/mqttctl" bans add client outlaw --yes &&
         "$DIST/bin/mqttctl" bans add user mallory --until 2099-01-01T00:00:00Z --yes &&
@@ -119,7 +142,13 @@ serve 7
 sleep 5 # the gateway files the message for its subscribers, and writes acknowledgements once a second
 [ -z "$FLEETS" ] || "$DIST/bin/mqtt.sh" backup "$WORK/backup.zip" || exit 1
 
-read -r gateway <"$WORK/run/gateway.pid" && kill -9 "$gateway" || die "the gateway did not run until the end"
+read -r gateway <"$WORK/run/gateway.pid" && kill -0 "$gateway" || die "the gateway did not run until the end"
+if [ -n "$FORMAT_5" ]; then
+    echo "$gateway" >"$WORK/to-kill" && wait "$LAST_WRITER" || die "the clients failed (above)"
+    LAST_WRITER=''
+else
+    kill -9 "$gateway"
+fi
 serve 8
 "$DIST/bin/mqtt.sh" stop || exit 1
 kill -9 "$WRITER"

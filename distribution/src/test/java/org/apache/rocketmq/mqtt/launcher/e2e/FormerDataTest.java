@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.launcher.FormerBackup;
 import org.apache.rocketmq.mqtt.launcher.Gateway;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.e2e.PacketClient.Packet;
+import org.apache.rocketmq.mqtt.meta.state.DataFormat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,8 +30,8 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * Opens metadata and messages that an earlier build stored, and delivers all waiting messages. The earlier gateway was
- * killed while clients were connected. {@link FormerDataWriter}, {@link FormerMqtt5Writer} and
- * {@link FormerFleetWriter} created the data.
+ * killed while clients were connected. {@link FormerDataWriter}, {@link FormerMqtt5Writer},
+ * {@link FormerFleetWriter} and {@link FormerFormat5Writer} created the data.
  */
 final class FormerDataTest {
 
@@ -69,13 +70,39 @@ final class FormerDataTest {
 
     @Test
     void restoresABackupOfEca2db2a(@TempDir Path home) throws Exception {
-        FormerFolder.unpack("/former/data-of-eca2db2a.zip", home);
+        restore("/former/data-of-eca2db2a.zip", home);
+        openFormat4(home);
+    }
+
+    @Test
+    void opensAllDataOf10e85994(@TempDir Path home) throws Exception {
+        FormerFolder.unpack("/former/data-of-10e85994.zip", home);
+        openFormat5(home, "none");
+        assertThat(home.resolve("data/meta/group")).content().contains("format=" + DataFormat.NEWEST);
+    }
+
+    @Test
+    void restoresABackupOf10e85994AndKeepsItsFormat(@TempDir Path home) throws Exception {
+        restore("/former/data-of-10e85994.zip", home);
+        openFormat5(home, "5");
+        assertThat(home.resolve("data/meta/group")).content().contains("format=5");
+    }
+
+    /** Replaces the configuration and the metadata by those of the backup. */
+    private static void restore(String resource, Path home) throws IOException {
+        FormerFolder.unpack(resource, home);
         FileSystemUtils.deleteRecursively(home.resolve("conf"));
         FileSystemUtils.deleteRecursively(home.resolve("data"));
-
         assertThat(FormerBackup.restore(home.resolve("backup.zip"), home)).isNotEmpty();
+    }
 
-        openFormat4(home);
+    private void openFormat5(Path home, String compatibleWith) throws Exception {
+        FormerFormat5Checks.readsTheStoredFields(home);
+        open(home, Map.of("MQTT_AMQP_PORT", "0", "MQTT_COMPATIBLE_WITH", compatibleWith), gateway -> {
+            hasDataOfLaterReleases(gateway, home);
+            new FormerFleetChecks(gateway, home).run();
+            new FormerFormat5Checks(gateway, home).run();
+        });
     }
 
     private void openFormat4(Path home) throws Exception {
