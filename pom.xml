@@ -50,7 +50,7 @@
     <jdk.lint/>
 
     <!-- Prove every bump by a real resolve, classifiers included: a listed version is not always one that can be fetched. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <rocketmq.version>5.5.0</rocketmq.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
@@ -67,7 +67,7 @@
     <fastjson2.version>2.0.64</fastjson2.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <zstd-jni.version>1.5.7-17</zstd-jni.version><!-- RocketMQ asks for one that reads beyond its bounds: CVE-2026-87795 and others -->
-    <lz4-java.version>1.11.2</lz4-java.version><!-- RocketMQ asks for one with CVE-2026-59949 -->
+    <lz4-java.version>1.11.4</lz4-java.version><!-- RocketMQ asks for one with CVE-2026-59949 -->
     <rocksdbjni.version>10.10.1.1</rocksdbjni.version>
     <rocksdb.classifier>linux64</rocksdb.classifier><!-- has x86-64 and ARM64, as the one for macOS has -->
     <ratis.version>3.3.0</ratis.version>
