@@ -268,6 +268,7 @@
                         <include>lib/**</include>
                         <include>lib-embedded/**</include>
                         <include>lib-example/**</include>
+                        <include>licenses/**</include>
                       </includes>
                     </fileset>
                     <fileset>
@@ -463,7 +464,7 @@
                     <data>
                       <type>directory</type>
                       <src>${project.build.directory}/rocketmq-mqtt</src>
-                      <includes>broker-plugin/**,container/**,docs/**,helm/**,kubernetes/**,lib/**,lib-example/**,monitoring/**,store-kit/**,*.md,LICENSE,NOTICE,*.txt,*.json</includes>
+                      <includes>broker-plugin/**,container/**,docs/**,helm/**,kubernetes/**,lib/**,lib-example/**,licenses/**,monitoring/**,store-kit/**,*.md,LICENSE,NOTICE,*.txt,*.json</includes>
                       <mapper><type>perm</type><prefix>/usr/share/rocketmq-mqtt</prefix></mapper>
                     </data>
                     <data>

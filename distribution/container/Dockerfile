@@ -11,6 +11,7 @@ COPY bin/ /opt/rocketmq-mqtt/bin/
 COPY conf/ /opt/rocketmq-mqtt/conf/
 COPY lib/ /opt/rocketmq-mqtt/lib/
 COPY lib-example/ /opt/rocketmq-mqtt/lib-example/
+COPY licenses/ /opt/rocketmq-mqtt/licenses/
 COPY LICENSE NOTICE THIRD-PARTY.txt sbom.json /opt/rocketmq-mqtt/
 # A new image replaces conf/, and an upgrade must not change the effect of the rules, or put a fleet into buckets. To choose
 # these values, set MQTT_ACL_COVERS_READING, MQTT_DROP_DENIED_MESSAGES and MQTT_MAX_ROCKS_DB_LIGHT_QUEUES.

@@ -97,7 +97,15 @@
     </jar>
   </target>
 
-  <target name="libraries" depends="rocksdb,broker-plugin"/>
+  <!-- Of Netty's jars, only those for QUIC have the notices of the whole project. -->
+  <target name="netty-notices" depends="shared">
+    <unzip src="${lib}/netty-codec-native-quic-${netty.version}-linux-x86_64.jar" dest="${libraries}/licenses/netty">
+      <patternset includes="META-INF/NOTICE.txt,META-INF/license/*"/>
+      <cutdirsmapper dirs="1"/>
+    </unzip>
+  </target>
+
+  <target name="libraries" depends="rocksdb,broker-plugin,netty-notices"/>
 
   <!-- Keeps logs/ and data/. -->
   <target name="clean">

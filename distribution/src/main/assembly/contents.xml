@@ -51,6 +51,16 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
+      <directory>licenses</directory>
+      <outputDirectory>licenses</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>target/libraries/licenses</directory>
+      <outputDirectory>licenses</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
       <directory>monitoring</directory>
       <outputDirectory>monitoring</outputDirectory>
       <fileMode>0644</fileMode>

@@ -1,15 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.packaged;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.StringReader;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
+import java.util.TreeMap;
+import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.process.Outcome;
 import org.apache.rocketmq.mqtt.launcher.release.Build;
@@ -22,6 +30,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the archives of this build, after the packaging. */
 @Tag("packaged")
 final class ArchiveTest {
+
+    private static final Pattern FOR_LINUX = Pattern.compile("(?!freebsd/).*(x86_64|amd64|linux64|aarch_?64).*\\.so");
+    private static final Pattern GLIBC = Pattern.compile("GLIBC_2\\.(\\d+)");
 
     @Test
     void eachLibraryIsPackagedOnce() throws Exception {
@@ -93,6 +104,55 @@ final class ArchiveTest {
             List<String> names = jar.stream().map(Object::toString).toList();
             assertThat(List.of(linux, linuxArm, macos, macosArm))
                     .allSatisfy(wanted -> assertThat(names).anyMatch(name -> name.contains(wanted)));
+        }
+    }
+
+    /** A native library names each version of glibc whose symbols it needs. docs/start/installation.md has the limits. */
+    @Test
+    void nativeLibrariesNeedNoNewerGlibc() throws IOException {
+        Map<String, Integer> needed = new TreeMap<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(PackagedGateway.FOLDER.resolve("lib"), "*.jar")) {
+            for (Path file : files) {
+                try (JarFile jar = new JarFile(file.toFile())) {
+                    for (JarEntry entry : Collections.list(jar.entries())) {
+                        if (FOR_LINUX.matcher(entry.getName()).matches()) {
+                            needed.put(entry.getName(), minorOfGlibc(jar, entry));
+                        }
+                    }
+                }
+            }
+        }
+
+        assertThat(needed)
+                .hasSizeGreaterThan(15)
+                .allSatisfy((name, minor) ->
+                        assertThat(minor).as(name).isBetween(1, name.endsWith("quiche42_linux_aarch_64.so") ? 32 : 17));
+    }
+
+    private static int minorOfGlibc(JarFile jar, JarEntry library) throws IOException {
+        try (InputStream content = jar.getInputStream(library)) {
+            return GLIBC.matcher(new String(content.readAllBytes(), ISO_8859_1))
+                    .results()
+                    .mapToInt(version -> Integer.parseInt(version.group(1)))
+                    .max()
+                    .orElse(0);
+        }
+    }
+
+    @Test
+    void eachLibraryHasItsLicenceTextsAndTheIndexIsCurrent() throws IOException {
+        assertThat(LicenceIndex.problemsIn(PackagedGateway.FOLDER))
+                .as("distribution/licenses/INDEX.txt")
+                .isEmpty();
+    }
+
+    @Test
+    void archivesHaveTheLicenceTexts() throws Exception {
+        try (Stream<Path> files = Files.walk(PackagedGateway.FOLDER.resolve("licenses"))) {
+            assertThat(entries("-no-embedded"))
+                    .containsAll(files.filter(Files::isRegularFile)
+                            .map(file -> PackagedGateway.FOLDER.relativize(file).toString())
+                            .toList());
         }
     }
 
