@@ -39,8 +39,12 @@ final class FormerPluginsTest {
             "common.port.RetainedStore.put(Message, RetainedStore$Origin): CompletionStage<Long>");
 
     /** These have been abstract since their interfaces exist. They need internal types, so no list has them. */
-    private static final List<String> WITH_INTERNAL_TYPES =
-            List.of("cs.bridge.RemoteClient.connect(", "cs.deliver.ReceiptReporter$Sink.report(");
+    private static final List<String> WITH_INTERNAL_TYPES = List.of(
+            "cs.bridge.RemoteClient.connect(",
+            "cs.deliver.ReceiptReporter$Sink.report(",
+            "launcher.storage.Storage.receiptPublisher(",
+            "launcher.storage.Storage.replays(",
+            "launcher.storage.Storage.search(");
 
     private static final Pattern TYPE = Pattern.compile("(\\S+) is (a class|an interface)");
 

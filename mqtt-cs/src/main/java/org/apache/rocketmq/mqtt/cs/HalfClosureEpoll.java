@@ -11,7 +11,7 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 
 /**
- * Keeps a socket in epoll after the end of its input. Netty 4.2.18 removes a socket that waits for no event and does not
+ * Keeps a socket in epoll after the end of its input. Netty 4.2 removes a socket that waits for no event and does not
  * add it again, so a write that has to wait for the client would fail.
  */
 record HalfClosureEpoll(IoHandler epoll) implements IoHandler {
