@@ -17,7 +17,10 @@ import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
  */
 final class JoinedQueue implements OffsetQueue {
 
-    /** The offset of the first entry of the bucket. */
+    /**
+     * The offset of the first entry of the bucket. The earlier queue may have had any number of entries, as long as the
+     * broker keeps fewer than these, which would fill 700 TB. Its own offsets can be the same as those of this queue.
+     */
     static final long JOINT = 1L << 40;
 
     private final OffsetQueue earlier;

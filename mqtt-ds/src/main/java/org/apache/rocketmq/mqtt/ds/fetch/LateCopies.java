@@ -41,10 +41,14 @@ public final class LateCopies {
             .build()
             .asMap();
 
-    /** @param offset behind a range, see {@link Broker#counted} */
-    private record End(String queue, Broker broker, long offset) {
+    /**
+     * A log generation or a boundary gives the offsets to other entries: see {@link Broker#offsetGeneration}.
+     *
+     * @param offset behind a range
+     */
+    private record End(String queue, Broker broker, long offsetGeneration, long offset) {
         static End at(LightQueue queue, long offset) {
-            return new End(queue.name(), queue.broker(), queue.broker().counted(offset));
+            return new End(queue.name(), queue.broker(), queue.broker().offsetGeneration(), offset);
         }
     }
 

@@ -48,7 +48,7 @@ final class QueuePages {
     private final Cache<Key, Page> details;
 
     /** Offsets are valid for one server and one generation of its log. A new tenant does not use the pages of its predecessor. */
-    private record Key(ReadSource source, String queue, long offset, long tenantSince) {}
+    private record Key(ReadSource source, long offsetGeneration, String queue, long offset, long tenantSince) {}
 
     /**
      * @param runs each message, or one run for all of them
@@ -88,7 +88,8 @@ final class QueuePages {
 
     private Key keyOf(LightQueue queue, long offset) {
         long tenantSince = calls.owners().tenants().beginningOf(LmqNames.tenantOf(queue.name()));
-        return new Key(queue.broker().readSource(), queue.name(), offset, tenantSince);
+        return new Key(
+                queue.broker().readSource(), queue.broker().offsetGeneration(), queue.name(), offset, tenantSince);
     }
 
     /** Null unless it was read recently. */
