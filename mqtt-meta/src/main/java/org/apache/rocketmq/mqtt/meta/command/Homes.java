@@ -21,8 +21,17 @@ public final class Homes {
     /** A prime, so that the epochs of one partition still spread its wills over all nodes. */
     public static final int MOST_PARTITIONS = 127;
 
-    /** The root uses the epochs below this one. Those of the other partitions still fit into a number of JSON. */
+    /** The root uses the epochs below this one. Those of the other partitions stay below 2^53, and so fit into a number of JSON, for 390 years if they begin in 2027 and make 1,700 claims a second. */
     private static final long FIRST_EPOCH_OF_PARTITIONS = 1L << 52;
+
+    /** More than a partition uses: with 1,700 claims a second, its epochs grow by 216 in a millisecond. */
+    private static final long EPOCHS_PER_MILLISECOND = 1_000;
+
+    /** From this time in 2096 on, epochs follow the clock at a quarter of the pace, so that it lasts until 2142. */
+    private static final long SLOWER_FROM_MILLIS = 4_000_000_000_000L;
+
+    /** No clock, however wrong, takes the last of the root's epochs. These last 2,600 years at 1,700 claims a second. */
+    private static final long MOST_EPOCHS_OF_CLOCK = FIRST_EPOCH_OF_PARTITIONS - (1L << 47);
 
     private static final String FEATURE = "GROUP_";
 
@@ -116,6 +125,14 @@ public final class Homes {
     /** All epochs of a partition are above this one. */
     public static long firstEpoch(int partition) {
         return partition == ROOT ? 0 : FIRST_EPOCH_OF_PARTITIONS;
+    }
+
+    /** An epoch above all that a partition has used until a time. A new or restored partition continues there. */
+    public static long epochAt(long millis, int partition) {
+        long time = Math.min(millis, 2 * SLOWER_FROM_MILLIS);
+        long later = Math.max(0, time - SLOWER_FROM_MILLIS);
+        long epochs = (time - later) * EPOCHS_PER_MILLISECOND + later * (EPOCHS_PER_MILLISECOND / 4);
+        return firstEpoch(partition) + Math.min(epochs, MOST_EPOCHS_OF_CLOCK);
     }
 
     /** @param last at least {@link #firstEpoch} */

@@ -31,9 +31,6 @@ final class StateTransaction implements AutoCloseable {
     private static final byte[] RETAINED_AGES_KEY = {4};
     private static final byte[] DIVISION_KEY = {5};
 
-    /** Far more than a cluster uses. Epochs from the clock still fit into a number of JSON. */
-    private static final long EPOCHS_PER_MILLISECOND = 1_000;
-
     private final TableStore store;
     private final Storage.Batch changes;
     private final EarliestTimes earliest;
@@ -139,7 +136,7 @@ final class StateTransaction implements AutoCloseable {
     }
 
     private void skipEpochsToNow() {
-        skipEpochsTo(Homes.firstEpoch(head.division.number()) + systemMillis() * EPOCHS_PER_MILLISECOND);
+        skipEpochsTo(Homes.epochAt(systemMillis(), head.division.number()));
     }
 
     void skipEpochsTo(long epoch) {

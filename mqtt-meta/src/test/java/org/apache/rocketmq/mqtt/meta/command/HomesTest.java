@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -10,6 +11,8 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class HomesTest {
 
@@ -74,6 +77,26 @@ final class HomesTest {
     @Test
     void homesNeverChange() {
         assertThat(Homes.upTo(new ClientId("device-1"), Homes.MOST_PARTITIONS)).containsExactly(0, 1, 10, 20, 28, 29);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2027, 2096, 2097, 2113, 2141})
+    void epochsOfTheClockStayAheadOfThoseThatAreUsed(int year) {
+        long millis = Instant.parse(year + "-01-01T00:00:00Z").toEpochMilli();
+
+        assertThat(Homes.epochAt(millis + 1_000, 1) - Homes.epochAt(millis, 1))
+                .isGreaterThan(1_700L * Homes.MOST_PARTITIONS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1L << 41, (1L << 52) / 1_000 + 1, 1L << 43, Long.MAX_VALUE})
+    void epochsOfAnyClockNameTheirPartitionAndFitIntoJson(long millis) {
+        for (int partition : List.of(Homes.ROOT, 1, Homes.MOST_PARTITIONS - 1)) {
+            long epoch = Homes.nextEpoch(Homes.epochAt(millis, partition) + (1L << 46), partition);
+
+            assertThat(Homes.ofEpoch(epoch)).isEqualTo(partition);
+            assertThat(epoch).isBetween(1L, 1L << 53);
+        }
     }
 
     @Test

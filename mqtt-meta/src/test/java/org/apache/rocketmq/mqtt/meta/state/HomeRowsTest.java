@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -132,6 +133,21 @@ final class HomeRowsTest extends StateTestBase {
 
         assertThat(home.apply("n1", CLAIM)).isEqualTo(new Result.Awaited(token));
         assertThat(home.claim("n1", "other", false, null).isPresent()).isFalse();
+    }
+
+    @Test
+    void aRootThatIsRestoredInAHundredYearsStillMakesItsOwnClaims() {
+        try (MetaState root = MetaState.open(temp.resolve("root"))) {
+            long now = Instant.parse("2130-01-01T00:00:00Z").toEpochMilli();
+            root.apply(1, 0, new Entry(now, "leader", 1, List.of(new Command.Restored(3))));
+            EntryWriter restored = new EntryWriter(root);
+            restored.now = now;
+            restored.join("n1", 1);
+
+            assertThat(Homes.ofEpoch(
+                            restored.claim("n1", "c", false, null).claim().epoch()))
+                    .isEqualTo(Homes.ROOT);
+        }
     }
 
     @Test
