@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
+import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 
 /**
  * The numbers that a broker has reached before a run. All its earlier messages have expired.
@@ -15,6 +16,9 @@ public record BrokerAge(long logOffset, long queueOffset, long bucketOffset, lon
 
     /** One in four queues is new. */
     long firstOffsetOf(QueueKey queue) {
+        if (queue.topic().equals(Boundary.MARKERS)) {
+            return wideBucketOffset > 0 ? 2 : 0; // they were stored for the boundary
+        }
         int hash = queue.topic().hashCode() * 31 + queue.id();
         long offset = queue.topic().startsWith(LmqNames.WIDE_BUCKET)
                 ? wideBucketOffset
