@@ -10,7 +10,7 @@ package org.apache.rocketmq.mqtt.common.model;
  */
 public record Serial(String series, long number) {
 
-    /** More than a connection can publish. It leaves room for a packet id in the same {@code long}. */
+    /** One connection needs 223 years for so many at 10,000 a second; later messages count as having no serial. It leaves room for a packet id in the same {@code long}. */
     public static final long MAX_NUMBER = 1L << 46;
 
     public Serial next() {

@@ -10,7 +10,10 @@ record UserEntry(PasswordHash hash, boolean isStored, long generation) {
     private static final long FROM_FILE = 1;
     private static final long STORED = 2;
     private static final int SOURCE_BITS = 2;
+
+    /** Generations are only compared for equality, so they may wrap around. */
     private static final int GENERATION_BITS = 22;
+
     private static final long GENERATION_MASK = (1L << GENERATION_BITS) - 1;
 
     /** A fingerprint of the hash, the generation and the source. Never 0. Sessions store it, so it must stay the same. */

@@ -91,7 +91,7 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     long prefetchedUpTo;
 
     /** Counts the live messages with RETAIN that were sent or skipped. It may overflow. */
-    int passedWithRetain;
+    int passedWithRetain; // only compared for equality, so it may wrap around
 
     /** Its unfinished queries, the oldest first. They belong to the {@link RetainedSender}. */
     List<RetainedQuery> retainedQueries = List.of();

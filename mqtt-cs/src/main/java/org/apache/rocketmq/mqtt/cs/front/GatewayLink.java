@@ -52,7 +52,7 @@ final class GatewayLink extends LinkHandler {
     private long stopNanos;
 
     private int streamsAtStop;
-    private int lastStream;
+    private int lastStream; // wraps around, and skips the numbers in use
     private boolean frontStops;
     private boolean knowsTenants;
 

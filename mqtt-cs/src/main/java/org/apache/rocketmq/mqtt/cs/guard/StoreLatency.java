@@ -54,7 +54,7 @@ final class StoreLatency implements MessageStore {
     private final long limit;
     private final long callsBetween;
     private final AtomicReferenceArray<@Nullable Probe> probes = new AtomicReferenceArray<>(PROBES);
-    private final AtomicInteger started = new AtomicInteger();
+    private final AtomicInteger started = new AtomicInteger(); // may wrap around: it only chooses a slot
     private final AtomicInteger remaining = new AtomicInteger();
     /** Calls of {@link #measure}. */
     private long calls;

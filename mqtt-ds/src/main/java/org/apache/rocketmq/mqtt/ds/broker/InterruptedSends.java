@@ -10,7 +10,7 @@ public final class InterruptedSends {
     /** How long a running broker may take to read the received data of a connection. */
     private static final long READ_NANOS = 1_000_000_000L;
 
-    private final AtomicInteger ended = new AtomicInteger(); // number of connections
+    private final AtomicInteger ended = new AtomicInteger(); // number of connections; wraps around
 
     /** If an older answer replaces a newer one in a race, callers only wait longer. */
     private volatile Answer answer = new Answer(0, 0);
@@ -39,7 +39,7 @@ public final class InterruptedSends {
 
     /** The broker answered a request that was sent when this number of connections had ended. */
     public void brokerAnswered(int connections) {
-        if (connections > answer.endedBefore) {
+        if (connections - answer.endedBefore > 0) {
             answer = new Answer(connections, host.nanos());
         }
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * there, a reader knows their lifetimes without reading them. See ADR 034.
  *
  * @param id random, and the same for tallies that can be compared
+ * @param entries since this gateway began the tally; 63 bits outlast any process
  * @param lastLogOffset of the last counted entry in the commit log, without the log generation
  */
 public record Tally(long id, long entries, long lastLogOffset, Lifetimes lifetimes) {

@@ -20,7 +20,10 @@ public final class UniqueKeys {
 
     private final Host host;
     private final String prefix;
+
+    /** Wraps around. Its last 16 bits tell the keys of a millisecond apart, and those of a month fit into 32 bits. */
     private final AtomicInteger counter;
+
     private volatile Month month = new Month(0, 0);
 
     private record Month(long startMillis, long endMillis) {

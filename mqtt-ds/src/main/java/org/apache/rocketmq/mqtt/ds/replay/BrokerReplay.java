@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.replay;
 
+import com.google.common.primitives.Ints;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +62,7 @@ final class BrokerReplay {
     private boolean isReading;
     private boolean isClosed;
     private int failures;
-    private int idleSteps;
+    private long idleSteps;
     private @Nullable String problem;
 
     /** @param onChange called when {@link #peek} may have another result */
@@ -197,7 +198,7 @@ final class BrokerReplay {
                                 failures = 0;
                                 idleSteps = examined > 0 || source.reached() > before ? 0 : idleSteps + 1;
                                 if (idleSteps > 1) { // the first one only learns the horizon
-                                    context.after(IDLE.pauseMillis(idleSteps - 2), this::readDone);
+                                    context.after(IDLE.pauseMillis(Ints.saturatedCast(idleSteps - 2)), this::readDone);
                                 } else {
                                     readDone();
                                 }

@@ -17,8 +17,8 @@ final class Owners<K, T> {
     /** State that only its loop uses. */
     abstract static class Owner<T> {
         final SendLoop loop;
-        private volatile int posted; // changed only while the map computes its key
-        private int taken;
+        private volatile long posted; // changed only while the map computes its key
+        private long taken; // an owner without a pause can pass 2^32 items within a day
 
         Owner(SendLoop loop) {
             this.loop = loop;

@@ -38,6 +38,7 @@ final class StateHeader implements Cloneable {
     RetainedAges retainedAges = RetainedAges.NONE;
     Division division = Division.NONE;
 
+    // These only grow. Their 63 bits last 290,000 years at a million a second; Homes has the limits of epochs.
     long term;
     long index = -1;
     long epoch;

@@ -12,7 +12,7 @@ public final class PendingMessage {
     /** The order in which the group received its messages. */
     final long number;
 
-    /** The order in which waiting messages are dispatched: by priority, then by number. */
+    /** The order in which waiting messages are dispatched: by priority, then by number. The 54 bits of the number last 3,800 years at 150,000 messages a second. */
     final long rank;
 
     final long sinceNanos;

@@ -18,7 +18,7 @@ final class OpenRequests {
 
     private final Map<Integer, Pending> answers = new HashMap<>();
     private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
-    private int written; // numbers wrap around
+    private int written; // numbers wrap around, so only their differences are compared
     private int read;
     private int lastLate; // at least the number that is read
     private boolean hasNewAnswers; // since the last search for late requests
