@@ -12,7 +12,8 @@
   <description>The files of RocketMQ's proxy, broker, name server and controller, which tests start as processes. They are on no class path, and are not shipped.</description>
 
   <properties>
-    <rocketmq.version>5.5.0</rocketmq.version>
+    <!-- The latest release, which can be newer than the embedded one -->
+    <rocketmq.version>5.5.1</rocketmq.version>
   </properties>
 
   <dependencyManagement>

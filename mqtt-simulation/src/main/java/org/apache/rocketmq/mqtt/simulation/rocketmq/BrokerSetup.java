@@ -41,6 +41,11 @@ public record BrokerSetup(
                 isV5 && random.nextInt(3) == 0);
     }
 
+    /** The same after an upgrade, if it is of RocketMQ 5. */
+    public BrokerSetup inNextRelease() {
+        return isV5() ? new BrokerSetup(Flavour.NEXT, replication, keepsOrder, filtersByProperty, rocksDb) : this;
+    }
+
     /** How many machines the broker needs. */
     public int servers() {
         return replication == Replication.NONE ? 1 : 2;

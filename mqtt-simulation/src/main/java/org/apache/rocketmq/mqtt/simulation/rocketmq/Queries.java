@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.TopicConfig;
+import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -27,7 +29,7 @@ record Queries(BrokerProcess broker) {
 
     private long endOf(QueueKey queue) {
         boolean staysMissing =
-                broker.setup.flavour() == Flavour.V5 && !broker.setup.rocksDb() && !broker.index.has(queue);
+                broker.setup.flavour().isAtLeast(Flavour.V5) && !broker.setup.rocksDb() && !broker.index.has(queue);
         return staysMissing ? 0 : broker.index.open(queue).end();
     }
 
@@ -105,11 +107,23 @@ record Queries(BrokerProcess broker) {
     void messageAt(Request request) {
         long offset = request.number("offset");
         StoredMessage message = broker.server.log.at(offset);
-        if (message != null) {
-            request.succeed(StoredMessage.encode(List.of(message)));
-        } else {
+        String topic = request.fields().getOrDefault("topic", "");
+        Flavour flavour = broker.setup.flavour();
+        if (topic.isBlank() && flavour.isAtLeast(Flavour.NEXT)) {
+            request.refuse(ResponseCode.NO_PERMISSION, "topic is null.");
+        } else if (message == null) {
             request.refuse(ResponseCode.SYSTEM_ERROR, "can not find message by the offset, " + offset);
+        } else if (!topic.isBlank() && flavour.isAtLeast(Flavour.V5_5_1) && !isIn(topic, message)) {
+            request.refuse(ResponseCode.NO_PERMISSION, "The topic does not match the message");
+        } else {
+            request.succeed(StoredMessage.encode(List.of(message)));
         }
+    }
+
+    private static boolean isIn(String topic, StoredMessage message) {
+        String lightQueues = message.properties().getOrDefault(MessageConst.PROPERTY_INNER_MULTI_DISPATCH, "");
+        return topic.equals(message.topic())
+                || (MixAll.isLmq(topic) && List.of(lightQueues.split(",", -1)).contains(topic));
     }
 
     void withKey(Request request) {

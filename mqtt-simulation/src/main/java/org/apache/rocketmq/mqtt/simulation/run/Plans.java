@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.SeededRandom;
 import org.apache.rocketmq.mqtt.simulation.kernel.Shrinker;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the plan of a run from its seed. */
@@ -137,6 +138,10 @@ public final class Plans {
         } else if (operator.nextInt(4) == 0 && variant.features().contains(Feature.FLEETS)) {
             steps.add(AddBridge.random(
                     operator, BEGIN.plusMillis(operator.nextLong(millis / 3)), millis * 2 / 3, !faults.isEmpty()));
+        }
+        if (wanted == null && new SeededRandom(seed, "release").nextBoolean()) {
+            variant = new Variant(
+                    variant.brokers().stream().map(BrokerSetup::inNextRelease).toList(), variant.keys());
         }
         RandomGenerator age = new SeededRandom(seed, "age");
         Start start =

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What RocketMQ and its model show after a controller has elected a slave that is behind. */
 abstract class FailoverContract {
-    static final BrokerSetup SETUP = new BrokerSetup(Flavour.V5, Replication.CONTROLLER_ASYNC, false, true, false);
+    static final BrokerSetup SETUP = new BrokerSetup(Flavour.V5_5_1, Replication.CONTROLLER_ASYNC, false, true, false);
 
     /** Both servers have it from their start. */
     private static final String TOPIC = RocketMq.CLUSTER + "_REPLY_TOPIC";

@@ -31,6 +31,18 @@ class ModelRocketMqTest {
     }
 
     @Nested
+    class Version551 extends RocketMqContract {
+        Version551() {
+            super(Flavour.V5_5_1, false);
+        }
+
+        @Override
+        Servers start(Path folder) {
+            return new ModelServers(setup);
+        }
+    }
+
+    @Nested
     class Version5WithRocksDb extends RocketMqContract {
         Version5WithRocksDb() {
             super(Flavour.V5, true);

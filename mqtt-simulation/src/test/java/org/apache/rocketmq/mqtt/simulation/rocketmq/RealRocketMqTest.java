@@ -35,6 +35,19 @@ class RealRocketMqTest {
 
     @Nested
     @Tag("slow")
+    class Version551 extends RocketMqContract {
+        Version551() {
+            super(Flavour.V5_5_1, false);
+        }
+
+        @Override
+        Servers start(Path folder) throws IOException {
+            return new RealServers(setup, folder);
+        }
+    }
+
+    @Nested
+    @Tag("slow")
     class Version5WithRocksDb extends RocketMqContract {
         Version5WithRocksDb() {
             super(Flavour.V5, true);

@@ -326,6 +326,24 @@ abstract class RocketMqContract {
     }
 
     @Test
+    void comparesTheTopicOfAReadByLogOffsetInNewReleases() {
+        long offset = store("a").getCommitLogOffset();
+        for (String own : List.of(topic, light)) {
+            assertThat(bodies(ask(RequestCode.VIEW_MESSAGE_BY_ID, "offset", offset, "topic", own)))
+                    .containsExactly("a");
+        }
+        for (String other : List.of(topic + "x", light + "x")) {
+            RemotingCommand answer = ask(RequestCode.VIEW_MESSAGE_BY_ID, "offset", offset, "topic", other);
+            if (setup.flavour().isAtLeast(Flavour.V5_5_1)) {
+                assertThat(has(answer, ResponseCode.NO_PERMISSION).getRemark())
+                        .isEqualTo("The topic does not match the message");
+            } else {
+                assertThat(bodies(answer)).containsExactly("a");
+            }
+        }
+    }
+
+    @Test
     void findsMessagesByKeyAndTellsTheEndOfTheIndex() {
         store("a");
         MessageExt last = store("b");
