@@ -45,6 +45,8 @@
   <logger name="org.apache.ratis.grpc.server.GrpcClientProtocolService" level="ERROR"/>
   <!-- Warns for each entry while a member is away. The gateways name that member in /readyz -->
   <logger name="org.apache.ratis.grpc.server.GrpcLogAppender" level="ERROR"/>
+  <!-- Warns for each connection that is given up while a member is cut off -->
+  <logger name="org.apache.ratis.grpc.GrpcUtil" level="ERROR"/>
   <!-- Warn of each short pause on a busy host -->
   <logger name="org.apache.ratis.util.JvmPauseMonitor" level="ERROR"/>
   <logger name="org.apache.ratis.server.impl.FollowerState" level="ERROR"/>

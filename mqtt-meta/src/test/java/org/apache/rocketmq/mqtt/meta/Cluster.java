@@ -95,7 +95,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Closes them at the same time, because each waits about a second for a thread of Ratis. */
-    static void closeAll(Collection<MetaMember> members) {
+    public static void closeAll(Collection<MetaMember> members) {
         members.stream()
                 .map(member -> CompletableFuture.runAsync(() -> close(member), task -> new Thread(task).start()))
                 .toList()

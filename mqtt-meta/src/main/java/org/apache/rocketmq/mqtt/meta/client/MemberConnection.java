@@ -6,8 +6,10 @@ import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * would slow them further. Safe for any thread. Closing takes some seconds if the member does not respond, so another
  * thread does it.
  */
-final class MemberConnection implements MemberLink {
+final class MemberConnection implements MemberLink, MemberProbes.Target {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberConnection.class);
 
@@ -50,6 +52,8 @@ final class MemberConnection implements MemberLink {
     private final Executor closer;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
+    private final AtomicLong answers = new AtomicLong();
+    private final Set<Lane> probing = ConcurrentHashMap.newKeySet();
 
     // guarded by this
     private final Map<Lane, Connection> connections = new EnumMap<>(Lane.class);
@@ -88,6 +92,40 @@ final class MemberConnection implements MemberLink {
                 .thenApply(MemberConnection::content);
     }
 
+    /**
+     * One lane still answers while the other carries a large request. The second one is opened only when the first one
+     * works, because closing a connection that does not work takes seconds.
+     */
+    @Override
+    public void probe(byte[] request) {
+        probe(Lane.STATE, request);
+        if (hasWorkingLane()) {
+            probe(Lane.QUERIES, request);
+        }
+    }
+
+    private synchronized boolean hasWorkingLane() {
+        return connections.values().stream().anyMatch(connection -> connection.answers.get() > 0);
+    }
+
+    private void probe(Lane lane, byte[] request) {
+        if (probing.add(lane)) {
+            CompletionStage<RaftClientReply> unused = partition
+                    .idFrom(peer.getAddress())
+                    .thenCompose(id ->
+                            send(id, lane, RaftClientRequest.staleReadRequestType(0), RaftMembers.message(request)))
+                    .whenComplete((reply, fault) -> {
+                        probing.remove(lane);
+                        LOG.trace("probed member={} lane={}", peer, lane, fault);
+                    });
+        }
+    }
+
+    @Override
+    public long answers() {
+        return answers.get();
+    }
+
     private static ByteBuffer content(RaftClientReply reply) {
         if (!reply.isSuccess()) {
             throw new CompletionException(reply.getException());
@@ -113,6 +151,7 @@ final class MemberConnection implements MemberLink {
         return connection.rpc.sendRequestAsyncUnordered(request).whenComplete((reply, fault) -> {
             if (fault == null) {
                 connection.answers.incrementAndGet();
+                answers.incrementAndGet();
             } else if (!(Stages.causeOf(fault) instanceof TimeoutIOException)
                     || connection.answers.get() == answersBefore) {
                 drop(connection);
@@ -151,8 +190,8 @@ final class MemberConnection implements MemberLink {
         }
     }
 
-    /** Open requests fail, and the next one connects again. */
-    void disconnect() {
+    @Override
+    public void disconnect() {
         List<Connection> open;
         synchronized (this) {
             open = List.copyOf(connections.values());

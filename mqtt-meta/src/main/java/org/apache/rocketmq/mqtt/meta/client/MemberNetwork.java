@@ -13,6 +13,9 @@ public interface MemberNetwork extends AutoCloseable {
     /** Registers the listener that receives the addresses which members name, on any thread. */
     default void onMembers(Consumer<List<String>> listener) {}
 
+    /** Begins to test all links regularly, and to tell the members which ones this gateway does not reach. Call this once. */
+    default void probeAs(String node) {}
+
     /** Blocks for some seconds. Fails with category FATAL if the members belong to several partitions. */
     default void check(List<String> addresses) {}
 

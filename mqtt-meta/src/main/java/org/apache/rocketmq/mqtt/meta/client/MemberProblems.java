@@ -14,6 +14,8 @@ final class MemberProblems {
     /** On a node, {@code meta.sh status} finds no process. A gateway does not know the kind of another host. */
     private static final String STATUS = "mqtt.sh status (for a separate member: meta.sh status)";
 
+    private static final String CHECK_DISK = ": check the disk and what else uses it, or replace the host";
+
     static final String NO_LEADER = "no leader of the metadata answers: most members must run, and one with a new disk "
             + "does not count. Start them, and on their hosts see " + STATUS;
 
@@ -29,6 +31,13 @@ final class MemberProblems {
                         + "member that differs an empty data folder");
             } else if (member.role().equals(Answer.Member.JOINING)) {
                 problems.add(name + " receives the metadata and has no vote yet: keep all other members running");
+            } else if (member.role().contains(Answer.Member.HANGING_DISK)) {
+                problems.add(name + " has a disk that hangs" + CHECK_DISK);
+            } else if (member.role().contains(Answer.Member.SLOW_DISK)) {
+                problems.add(name + " has a slow disk" + CHECK_DISK);
+            } else if (member.role().contains(Answer.Member.UNREACHED)) {
+                problems.add(name + " runs, but accepts no connections from some gateways or members: check the "
+                        + "firewall and the routes, and on its host see " + STATUS);
             } else if (member.role().endsWith(Answer.Member.LOW_DISK)) {
                 problems.add(
                         name + " has little room on its disk: free or add space, and on its host see meta.sh status");

@@ -313,7 +313,7 @@ public final class Metadata implements AutoCloseable {
         }
         partitions.forEach(MetaSettings::checkMembers);
         List<Transport> transports = partitions.stream()
-                .<Transport>map(members -> new RemoteTransport(networks.get(), members, scheduler, host))
+                .<Transport>map(members -> new RemoteTransport(networks.get(), members, node, scheduler, host))
                 .toList();
         return new Metadata(null, transports, node, peerAddress, timing, meters, scheduler, host);
     }

@@ -54,6 +54,10 @@ final class PartitionResolver implements AutoCloseable {
         answers.values().forEach(this::learn);
     }
 
+    boolean isKnown() {
+        return id != null;
+    }
+
     /** Returns the partition id. If it is not known yet, asks the given member; fails if that cannot answer. */
     CompletionStage<RaftGroupId> idFrom(String address) {
         RaftGroupId known = id;

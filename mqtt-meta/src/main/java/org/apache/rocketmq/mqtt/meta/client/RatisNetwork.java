@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reaches members with the Raft library. Owns the thread {@code mqtt-meta-closer}, which closes failed connections, and
- * {@code mqtt-meta-names}, which follows the addresses of the members.
+ * {@code mqtt-meta-names}, which follows the addresses of the members. Probes run on the given scheduler.
  */
 public final class RatisNetwork implements MemberNetwork {
 
@@ -36,10 +36,12 @@ public final class RatisNetwork implements MemberNetwork {
     private final PartitionResolver partition;
     private final ExecutorService closer;
     private final ThreadScheduler names;
+    private final Scheduler scheduler;
     private final Links links = new Links();
     private final Scheduler.@Nullable RepeatingTask tlsRefresh;
 
     private volatile Consumer<List<String>> members = addresses -> {};
+    private volatile Scheduler.@Nullable RepeatingTask probing;
 
     /** An idle connection to a host that has moved would stall its next request until the time-out. */
     private static final class Links implements MemberWatch.Connections {
@@ -67,6 +69,7 @@ public final class RatisNetwork implements MemberNetwork {
                 host);
         this.factory = new GrpcFactory(parameters);
         this.tlsRefresh = identity == null ? null : scheduler.every(identity.refreshMillis(), identity::refresh);
+        this.scheduler = scheduler;
         this.names = host.newScheduler("mqtt-meta-names");
         new MemberWatch(links, HostName.Resolver.SYSTEM).start(names);
     }
@@ -84,6 +87,16 @@ public final class RatisNetwork implements MemberNetwork {
     }
 
     @Override
+    public void probeAs(String node) {
+        MemberProbes probes = new MemberProbes(node, links.byAddress);
+        probing = scheduler.every(MemberProbes.CHECK_MILLIS, () -> {
+            if (partition.isKnown()) {
+                probes.check();
+            }
+        });
+    }
+
+    @Override
     public void check(List<String> addresses) {
         partition.check(addresses);
     }
@@ -97,6 +110,10 @@ public final class RatisNetwork implements MemberNetwork {
     public void close() {
         if (tlsRefresh != null) {
             tlsRefresh.stop();
+        }
+        Scheduler.RepeatingTask probes = probing;
+        if (probes != null) {
+            probes.stop();
         }
         names.close();
         partition.close();

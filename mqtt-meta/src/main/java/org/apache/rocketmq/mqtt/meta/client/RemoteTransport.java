@@ -53,7 +53,7 @@ final class RemoteTransport implements Transport {
     private volatile List<Answer.Member> lastMembers = List.of();
 
     /** @param members addresses of some members, which name the others */
-    RemoteTransport(MemberNetwork network, List<String> members, Scheduler scheduler, Host host) {
+    RemoteTransport(MemberNetwork network, List<String> members, String node, Scheduler scheduler, Host host) {
         this.host = host;
         this.network = network;
         this.scheduler = scheduler;
@@ -61,6 +61,7 @@ final class RemoteTransport implements Transport {
         this.leaderTracker = new LeaderTracker(() -> List.copyOf(connections.values()), scheduler);
         members.forEach(address -> connections.put(address, network.connect(address)));
         network.onMembers(this::addMembers);
+        network.probeAs(node);
         this.refresh = scheduler.every(MembershipAdmin.GATEWAY_REFRESH_MILLIS, this::askForMembers);
     }
 

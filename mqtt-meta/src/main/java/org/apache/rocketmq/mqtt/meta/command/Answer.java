@@ -159,7 +159,7 @@ public sealed interface Answer {
     /**
      * A member of the partition, and the time since the leader last heard from it.
      *
-     * @param role its role in the Raft library, or {@link #JOINING}; may end with {@link #LOW_DISK} and {@link #DIFFERS}
+     * @param role its role in the Raft library, or {@link #JOINING}; may continue with the other constants. Gateways of earlier releases look for {@link #LOW_DISK} and {@link #DIFFERS} at its end
      */
     record Member(String address, String role, long silentMillis) {
 
@@ -170,6 +170,13 @@ public sealed interface Answer {
         public static final String DIFFERS = ", differs";
 
         public static final String LOW_DISK = ", disk fills";
+
+        public static final String SLOW_DISK = ", disk is slow";
+
+        public static final String HANGING_DISK = ", disk hangs";
+
+        /** It runs, but some gateways or members get no answers from it. */
+        public static final String UNREACHED = ", not reached";
     }
 
     /** A live gateway node and the time since its lease was renewed. */

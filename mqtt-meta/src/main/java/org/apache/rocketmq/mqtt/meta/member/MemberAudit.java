@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for damage while a member runs: compares its checksums with those of the others, watches the disks, and reads its log again from
+ * Looks for damage while a member runs: compares its checksums with those of the others, watches the room on its disk, and reads its log again from
  * time to time. Owns the threads {@code mqtt-meta-audit} and {@code mqtt-meta-disk}; any thread reads the findings.
  */
 final class MemberAudit implements AutoCloseable {
@@ -35,7 +33,6 @@ final class MemberAudit implements AutoCloseable {
     private static final long MAX_PAUSE_MILLIS = 10_000;
     private static final long LOG_PAUSE_MILLIS = 600_000;
     private static final long DISK_PAUSE_MILLIS = 250;
-    private static final long OTHER_DISKS_PAUSE_MILLIS = 2_000;
 
     final Comparisons comparisons = new Comparisons();
 
@@ -54,11 +51,6 @@ final class MemberAudit implements AutoCloseable {
     private final AtomicBoolean isQueued = new AtomicBoolean();
 
     private volatile @Nullable String logDamage;
-
-    /** Of the followers that answer, while this member leads. */
-    private volatile Map<String, DiskRoom.Level> otherDisks = Map.of();
-
-    private volatile int voters = 1;
 
     MemberAudit(
             MetaSettings settings,
@@ -85,7 +77,6 @@ final class MemberAudit implements AutoCloseable {
             }
         });
         thread.every(LOG_PAUSE_MILLIS, () -> readLog(division.getGroup().getGroupId()));
-        thread.every(OTHER_DISKS_PAUSE_MILLIS, () -> askForDisks(division));
     }
 
     void watchDisk(Supplier<@Nullable MetaState> state) {
@@ -96,38 +87,6 @@ final class MemberAudit implements AutoCloseable {
                 open.limitRewrites(disk.roomForRewrites());
             }
         });
-    }
-
-    private void askForDisks(RaftServer.Division division) {
-        List<String> members = RaftMembers.names(division.getRaftConf().getCurrentPeers());
-        RaftConnections connections = new RaftConnections(division, self);
-        Map<String, DiskRoom.Level> found = new HashMap<>();
-        for (String member : members) {
-            try {
-                if (!connections.isSilent(member)) {
-                    found.put(
-                            member,
-                            DiskRoom.levelIn(partitionAdmin.query(
-                                    member, division.getGroup().getGroupId(), DiskRoom.QUERY)));
-                }
-            } catch (IOException e) {
-                LOG.debug("the disk of member={} is not known", member, e);
-            }
-        }
-        voters = members.size();
-        otherDisks = found;
-    }
-
-    DiskRoom.Level diskOf(String member) {
-        return member.equals(self) ? disk.level() : otherDisks.getOrDefault(member, DiskRoom.Level.AMPLE);
-    }
-
-    /** Whether a majority needs a member with a full disk. For the leader. */
-    boolean lacksRoom() {
-        Map<String, DiskRoom.Level> others = otherDisks;
-        long full = others.values().stream().filter(DiskRoom.Level::isFull).count()
-                + (disk.level().isFull() ? 1 : 0);
-        return full > 0 && others.size() + 1 - full <= voters / 2;
     }
 
     /** Asks members that are not done yet again, until this member has a newer checksum. */

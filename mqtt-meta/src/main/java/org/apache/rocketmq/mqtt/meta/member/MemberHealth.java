@@ -16,18 +16,18 @@ final class MemberHealth {
     private final MetaSettings settings;
     private final MetaStateMachine machine;
     private final Leadership leadership;
-    private final MemberAudit audit;
+    private final SickHostWatch hosts;
     private final Comparisons comparisons;
 
     private long commitSeen = Long.MAX_VALUE; // guarded by this
     private volatile boolean hadCaughtUp;
 
-    MemberHealth(MetaSettings settings, MetaStateMachine machine, Leadership leadership, MemberAudit audit) {
+    MemberHealth(MetaSettings settings, MetaStateMachine machine, Comparisons comparisons, SickHostWatch hosts) {
         this.settings = settings;
         this.machine = machine;
-        this.leadership = leadership;
-        this.audit = audit;
-        this.comparisons = audit.comparisons;
+        this.leadership = machine.replica.leadership;
+        this.hosts = hosts;
+        this.comparisons = comparisons;
     }
 
     /** The reason why the member is not ready, with the remedy. */
@@ -46,7 +46,8 @@ final class MemberHealth {
                             : "stopped by a fault: see the log");
         }
         if (info.getLeaderId() == null || (info.isLeader() && leadership.leadsForMillis() < 0)) {
-            return Optional.of("no leader: too few members run; start most of " + String.join(",", members));
+            return Optional.of("no leader: "
+                    + hosts.isolation().orElse("too few members run; start most of " + String.join(",", members)));
         }
         if (!hadCaughtUp && !catchesUpNow(division)) {
             return Optional.of("behind the leader: it has reached entry " + info.getLastAppliedIndex()
@@ -87,7 +88,7 @@ final class MemberHealth {
 
     /** A node reports its own disk. */
     private String diskOf(Answer.Member member) {
-        return settings.isOfNode() || settings.isAlone() || audit.diskOf(member.address()) == DiskRoom.Level.AMPLE
+        return settings.isOfNode() || settings.isAlone() || hosts.roomOf(member.address()) == DiskRoom.Level.AMPLE
                 ? ""
                 : Answer.Member.LOW_DISK;
     }
@@ -101,6 +102,7 @@ final class MemberHealth {
                         member.address(),
                         voters.contains(member.address())
                                 ? member.role()
+                                        + hosts.sicknessOf(member.address())
                                         + diskOf(member)
                                         + (differing.contains(member.address()) ? Answer.Member.DIFFERS : "")
                                 : Answer.Member.JOINING,

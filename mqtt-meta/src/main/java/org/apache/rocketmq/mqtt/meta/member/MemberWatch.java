@@ -40,6 +40,11 @@ public final class MemberWatch {
             return false;
         }
 
+        /** Tests an idle connection to the member, and returns whether it has failed. May block. */
+        default boolean isBroken(String member) {
+            return false;
+        }
+
         /** Closes the connections to the member, so that the next request opens another. May block. */
         void replace(String member);
     }
@@ -78,7 +83,7 @@ public final class MemberWatch {
 
         void check() {
             silentChecks = connections.isSilent(member) ? silentChecks + 1 : 0;
-            if (hasMoved() || silentChecks >= SILENT_CHECKS) {
+            if (hasMoved() || silentChecks >= SILENT_CHECKS || connections.isBroken(member)) {
                 silentChecks = 0;
                 connections.replace(member);
             }

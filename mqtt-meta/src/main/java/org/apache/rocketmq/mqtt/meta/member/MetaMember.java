@@ -5,21 +5,24 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -31,7 +34,6 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -63,9 +65,6 @@ public final class MetaMember implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaMember.class);
 
-    /** The time for another member to catch up and to be elected. */
-    private static final long TRANSFER_MILLIS = 1_000;
-
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(15);
 
     /** The time for another member to answer about its partition. */
@@ -84,6 +83,8 @@ public final class MetaMember implements AutoCloseable {
     private final @Nullable TlsIdentity identity;
     private final DiskRoom disk;
     private final MemberAudit audit;
+    private final PartitionAdminClient partitionAdmin;
+    private final SickHostWatch hosts;
     private final MemberHealth health;
     private final LeaderExpiry expiry;
 
@@ -104,10 +105,10 @@ public final class MetaMember implements AutoCloseable {
 
     /** Creates the directory, but opens no port. Fails with category FATAL if the settings do not match the data. */
     public MetaMember(MetaSettings settings, Host host) throws IOException {
-        this(settings, host, DiskRoom.of(settings.directory()));
+        this(settings, host, DiskRoom.of(settings.directory()), new ScratchFile(settings.directory()));
     }
 
-    MetaMember(MetaSettings settings, Host host, DiskRoom disk) throws IOException {
+    MetaMember(MetaSettings settings, Host host, DiskRoom disk, DiskTimer.Disk scratch) throws IOException {
         disk.check();
         if (disk.isExhausted()) { // tables that cannot be opened would count as damaged
             throw new IOException(disk.problem().orElse("the disk is full"));
@@ -129,10 +130,11 @@ public final class MetaMember implements AutoCloseable {
         this.replica = machine.replica;
         this.id = RaftMembers.peerId(RaftMembers.self(settings));
         this.identity = settings.tls() == null ? null : TlsIdentity.of(settings.tls());
-        PartitionAdminClient partitionAdmin = new PartitionAdminClient(RaftSetup.tls(identity), ANSWER_PATIENCE, host);
+        this.partitionAdmin = new PartitionAdminClient(RaftSetup.tls(identity), ANSWER_PATIENCE, host);
         this.audit = new MemberAudit(settings, machine.checksums, disk, partitionAdmin, host);
-        machine.heed(disk, audit::lacksRoom);
-        this.health = new MemberHealth(settings, machine, replica.leadership, audit);
+        this.hosts = new SickHostWatch(settings, disk, scratch, () -> isReady() && !isUnfit(), host);
+        machine.heed(disk, hosts);
+        this.health = new MemberHealth(settings, machine, audit.comparisons, hosts);
         this.expiry = new LeaderExpiry(replica, this::submit, settings.timing(), scheduler, host);
         PartitionFinder finder = new PartitionFinder(settings, partitionAdmin, host);
         Optional<PartitionFile> record = finder.findInFolder();
@@ -147,7 +149,9 @@ public final class MetaMember implements AutoCloseable {
         }
         Parameters parameters = RaftSetup.tls(identity);
         GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters, (grpc, services) -> grpc.intercept(commitReports).intercept(new FullDiskGuard(disk)));
+                parameters,
+                (grpc, services) ->
+                        RaftSetup.withKeepAlive(grpc).intercept(commitReports).intercept(new FullDiskGuard(disk)));
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(id)
                 .setOption(RaftStorage.StartupOption.RECOVER)
@@ -181,6 +185,7 @@ public final class MetaMember implements AutoCloseable {
         meters.gauge("mqtt_meta_disk_free_bytes", disk::room);
         meters.gauge("mqtt_meta_disk_low", () -> disk.level() == DiskRoom.Level.AMPLE ? 0 : 1);
         meters.gauge("mqtt_meta_disk_full", () -> disk.level().isFull() ? 1 : 0);
+        hosts.measure(meters);
         expiry.measure(meters);
     }
 
@@ -252,12 +257,16 @@ public final class MetaMember implements AutoCloseable {
         audit.begin(division);
         scheduler.every(expiry.pauseMillis(), new UnreadyLeader(division));
         if (!settings.isAlone()) {
+            hosts.begin(division, partitionAdmin);
             new MemberWatch(new RaftConnections(division, settings.self()), HostName.Resolver.SYSTEM).start(names);
         }
     }
 
     private void requestChecksums() {
-        if (!followers().isEmpty() && machine.claimChecksums()) {
+        boolean hasFollowers = running()
+                .filter(division -> !new LeaderTransfer(division).followers().isEmpty())
+                .isPresent();
+        if (hasFollowers && machine.claimChecksums()) {
             CompletionStage<Reply> unused = submit(MetaCodec.ENTRY.encode(StateChecksums.REQUEST))
                     .whenComplete((reply, fault) -> LOG.debug("checksums requested", fault));
         }
@@ -298,6 +307,7 @@ public final class MetaMember implements AutoCloseable {
         return Stream.of(
                         audit.comparisons.problem().stream(),
                         disk.problem().stream(),
+                        hosts.problems().stream(),
                         audit.damages().stream(),
                         missingNodes().stream())
                 .flatMap(texts -> texts)
@@ -426,52 +436,29 @@ public final class MetaMember implements AutoCloseable {
         return replica.routePolls;
     }
 
-    /** The followers that have answered recently; empty if this member does not lead. */
-    private List<RaftPeerId> followers() {
-        return running().stream()
-                .flatMap(division ->
-                        division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream())
-                .filter(follower -> follower.getLastRpcElapsedTimeMs() < TRANSFER_MILLIS)
-                .map(follower -> RaftPeerId.valueOf(follower.getId().getId()))
-                .toList();
+    private boolean isUnfit() {
+        return audit.comparisons.isOutvoted() || disk.level() == DiskRoom.Level.EXHAUSTED;
     }
 
     /** A member with a full disk, or other tables than the majority, can win an election at any time, because only its log counts. */
     private void handOverIfUnfit() {
-        if (audit.comparisons.isOutvoted() || disk.level() == DiskRoom.Level.EXHAUSTED) {
-            handOver();
+        if (isUnfit()) {
+            running().ifPresent(this::handOver);
         }
     }
 
-    /** Lets another member lead, if this one does. */
-    private void handOver() {
-        for (RaftPeerId next : followers()) {
-            if (transferLeadership(next)) {
+    /** Lets another member lead, if this one does. Members on sick hosts are asked last. */
+    private void handOver(RaftServer.Division division) {
+        LeaderTransfer transfer = new LeaderTransfer(division);
+        List<String> followers = new ArrayList<>(transfer.followers());
+        Set<String> sick = followers.stream()
+                .filter(member -> !hosts.sicknessOf(member).isEmpty())
+                .collect(Collectors.toSet());
+        followers.sort(Comparator.comparing(sick::contains));
+        for (String next : followers) {
+            if (transfer.to(RaftMembers.peerId(next))) {
                 break;
             }
-        }
-    }
-
-    /** Waits for the follower to catch up, and returns whether it is the new leader. */
-    private boolean transferLeadership(RaftPeerId next) {
-        RaftGroupId known = Objects.requireNonNull(partition, "a leader has a group");
-        TransferLeadershipRequest request =
-                new TransferLeadershipRequest(callerId, id, known, calls.incrementAndGet(), next, TRANSFER_MILLIS);
-        try {
-            RaftClientReply reply =
-                    server.transferLeadershipAsync(request).get(2 * TRANSFER_MILLIS, TimeUnit.MILLISECONDS);
-            LOG.info(
-                    "member={} transfers its leadership to {}: {}",
-                    id,
-                    next,
-                    reply.isSuccess() ? "done" : reply.getException());
-            return reply.isSuccess();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return true; // do not try another follower after an interrupt
-        } catch (IOException | ExecutionException | TimeoutException e) {
-            LOG.info("member={} cannot transfer its leadership to {}", id, next, e);
-            return false;
         }
     }
 
@@ -485,7 +472,8 @@ public final class MetaMember implements AutoCloseable {
             join.close();
         }
         audit.close();
-        handOver();
+        hosts.close();
+        running().ifPresent(this::handOver);
         scheduler.close();
         names.close();
         LimitedClose.close(this::closeServer, CLOSE_PATIENCE, host);

@@ -4,9 +4,9 @@ package org.apache.rocketmq.mqtt.meta.member;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -64,7 +64,7 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
     private final Consumer<Throwable> failure;
 
     private volatile @Nullable DiskRoom disk;
-    private volatile BooleanSupplier lacksRoom = () -> false;
+    private volatile @Nullable SickHostWatch hosts;
     private volatile long backupTerm;
 
     private volatile boolean removed;
@@ -98,14 +98,21 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
     }
 
     /** To be called before the start. */
-    void heed(DiskRoom own, BooleanSupplier partitionLacksRoom) {
+    void heed(DiskRoom own, SickHostWatch watch) {
         disk = own;
-        lacksRoom = partitionLacksRoom;
+        hosts = watch;
     }
 
     @Override
     public boolean lacksRoom() {
-        return lacksRoom.getAsBoolean();
+        SickHostWatch watch = hosts;
+        return watch != null && watch.lacksRoom();
+    }
+
+    @Override
+    public Optional<Answer> answerAtOnce(Query query) {
+        SickHostWatch watch = hosts;
+        return watch == null ? Optional.empty() : Probe.in(query).map(watch::answer);
     }
 
     /** Sets the source of the members in answers about the cluster. */

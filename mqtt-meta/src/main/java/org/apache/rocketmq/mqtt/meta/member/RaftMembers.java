@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.Message;
@@ -17,7 +18,9 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.ProtoUtils;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.command.Answer.Member;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
@@ -74,6 +77,16 @@ public final class RaftMembers {
     public static RaftPeer peer(String name) {
         RaftPeer.Builder peer = RaftPeer.newBuilder().setId(peerId(name));
         return name.equals(ALONE) ? peer.build() : peer.setAddress(name).build();
+    }
+
+    /** The header of a request from one member to another. */
+    static RaftRpcRequestProto request(RaftServer.Division from, RaftPeerId to) {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(from.getId().toByteString())
+                .setReplyId(to.toByteString())
+                .setRaftGroupId(
+                        ProtoUtils.toRaftGroupIdProtoBuilder(from.getGroup().getGroupId()))
+                .build();
     }
 
     static RaftPeerId peerId(String name) {

@@ -11,6 +11,7 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
@@ -35,6 +36,9 @@ public final class RaftSetup {
      * without entries. For a follower that lacks entries this is another error, so it would never catch up.
      */
     private static final String ERROR_PAUSES = "1ms,10, 100ms,1000";
+
+    /** Shorter than the time after which a firewall forgets an idle connection. */
+    private static final long KEEP_ALIVE_SECONDS = 10;
 
     /** It would print a stack trace for each failed lookup; {@link MemberWatch} logs one line. Java holds loggers weakly. */
     private static final Logger CHANNEL_LOG =
@@ -89,6 +93,14 @@ public final class RaftSetup {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(800));
         // a leader that lost its majority waits this long, although it may be the only member that can be elected
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2_000));
+    }
+
+    /**
+     * Lets a member ping all idle connections to it. Probes do not cover those for heartbeats, which a former leader
+     * needs again when it is elected, nor those of earlier releases.
+     */
+    static NettyServerBuilder withKeepAlive(NettyServerBuilder grpc) {
+        return grpc.keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
     }
 
     /** An entry is on disk on a majority of the members before it is applied. */

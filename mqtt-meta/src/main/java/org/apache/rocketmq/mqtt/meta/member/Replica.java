@@ -40,6 +40,11 @@ public final class Replica implements AutoCloseable {
         /** Adds what only this member knows, such as the health of the others. */
         Answer complete(Query query, Answer ofState);
 
+        /** The answer to a query that needs neither the state nor a thread, both of which a disk can block. */
+        default Optional<Answer> answerAtOnce(Query query) {
+            return Optional.empty();
+        }
+
         /** The term of the backup that the member's files are from; 0 if they are from none. */
         default long backupTerm() {
             return 0;
@@ -139,7 +144,10 @@ public final class Replica implements AutoCloseable {
     public CompletableFuture<byte[]> read(ByteBuffer encoded) {
         MemberRequest request = MemberRequest.CODEC.decode(encoded);
         if (request instanceof MemberRequest.RunQuery now) {
-            return answerAsync(now.query()).thenApply(MetaCodec.ANSWER::encode);
+            return owner.answerAtOnce(now.query())
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> answerAsync(now.query()))
+                    .thenApply(MetaCodec.ANSWER::encode);
         }
         long term = owner.leadingTerm();
         // the library also answers on followers, but only the leader knows the progress of all nodes

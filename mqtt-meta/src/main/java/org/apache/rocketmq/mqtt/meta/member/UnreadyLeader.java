@@ -1,17 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.member;
 
-import java.io.IOException;
 import java.util.Optional;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
-import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +20,6 @@ final class UnreadyLeader implements Runnable {
     static final long MANY_ENTRIES = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(UnreadyLeader.class);
-    private static final long STEP_DOWN_MILLIS = 1_000;
 
     private final RaftServer.Division division;
 
@@ -59,38 +52,15 @@ final class UnreadyLeader implements Runnable {
                 .findFirst();
     }
 
-    /** Steps down first: a leader that has become ready answers reads without asking the others. */
     private void passOn(RaftPeerId next, TermIndex last) {
         long applied = division.getInfo().getLastAppliedIndex();
-        TransferLeadershipRequest stepDown = new TransferLeadershipRequest(
-                ClientId.randomId(), division.getId(), division.getGroup().getGroupId(), 0, null, STEP_DOWN_MILLIS);
-        try {
-            hasPassedOn = division.getRaftServer().transferLeadership(stepDown).isSuccess()
-                    && division.getRaftServer()
-                            .getServerRpc()
-                            .startLeaderElection(election(next, last))
-                            .getServerReply()
-                            .getSuccess();
-            LOG.info(
-                    "member={} has applied {} of {} entries, and asks {} to lead: {}",
-                    division.getId(),
-                    applied,
-                    last.getIndex(),
-                    next,
-                    hasPassedOn ? "accepted" : "refused");
-        } catch (IOException e) {
-            LOG.info("member={} cannot pass its leadership on to {}", division.getId(), next, e);
-        }
-    }
-
-    private StartLeaderElectionRequestProto election(RaftPeerId next, TermIndex last) {
-        return StartLeaderElectionRequestProto.newBuilder()
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(division.getId().toByteString())
-                        .setReplyId(next.toByteString())
-                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
-                                division.getGroup().getGroupId())))
-                .setLeaderLastEntry(last.toProto())
-                .build();
+        hasPassedOn = new LeaderTransfer(division).stepDownFor(next);
+        LOG.info(
+                "member={} has applied {} of {} entries, and asks {} to lead: {}",
+                division.getId(),
+                applied,
+                last.getIndex(),
+                next,
+                hasPassedOn ? "accepted" : "refused");
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.util.List;
+import java.util.Map;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +30,21 @@ final class MemberProblemsTest {
 
         assertThat(List.of(silent, MemberProblems.NO_LEADER))
                 .allSatisfy(text -> assertThat(text).contains("mqtt.sh status", "separate member: meta.sh status"));
+    }
+
+    @Test
+    void namesTheSicknessOfAMemberRatherThanItsSilence() {
+        Map.of(
+                        Answer.Member.HANGING_DISK,
+                        "c:1 has a disk that hangs",
+                        Answer.Member.SLOW_DISK + Answer.Member.LOW_DISK,
+                        "c:1 has a slow disk",
+                        Answer.Member.UNREACHED,
+                        "c:1 runs, but accepts no connections")
+                .forEach((sickness, text) -> assertThat(MemberProblems.of(
+                                List.of(LEADER, FOLLOWER, new Answer.Member("c:1", "follower" + sickness, 60_000))))
+                        .singleElement(STRING)
+                        .contains(text));
     }
 
     @Test

@@ -150,7 +150,8 @@ final class FullDiskTest {
         MetaMember member = new MetaMember(
                 settings,
                 Host.system(),
-                new DiskRoom(Files.createDirectories(settings.directory()), 48 * MB, free::get));
+                new DiskRoom(Files.createDirectories(settings.directory()), 48 * MB, free::get),
+                new ScratchFile(settings.directory()));
         members.add(member);
         member.begin();
         return member;

@@ -17,6 +17,7 @@ final class MemberWatchTest implements MemberWatch.Connections {
 
     private final Map<String, List<String>> dns = new HashMap<>(Map.of("a", List.of("127.0.0.1")));
     private final Set<String> silent = new HashSet<>();
+    private final Set<String> broken = new HashSet<>();
     private final List<String> replaced = new ArrayList<>();
     private final MemberWatch watch = new MemberWatch(
             this,
@@ -32,6 +33,11 @@ final class MemberWatchTest implements MemberWatch.Connections {
     @Override
     public boolean isSilent(String member) {
         return silent.contains(member);
+    }
+
+    @Override
+    public boolean isBroken(String member) {
+        return broken.remove(member);
     }
 
     @Override
@@ -70,6 +76,13 @@ final class MemberWatchTest implements MemberWatch.Connections {
         dns.put("a", List.of("127.0.0.2", "127.0.0.1"));
         check(2 * MemberWatch.SILENT_CHECKS);
         assertThat(replaced).isEmpty();
+    }
+
+    @Test
+    void replacesABrokenConnectionAtOnce() {
+        broken.add("b:1");
+        check(1);
+        assertThat(replaced).containsExactly("b:1");
     }
 
     @Test

@@ -17,7 +17,7 @@ final class RaftConnectionsTest {
 
     @Test
     void doesNotAskAMemberThatStartsForItsRole() {
-        assertThat(connections(Map.of("isLeader", false)).isSilent("b:1")).isTrue();
+        assertThat(connections(Map.of("isLeader", false)).isSilent("b:1")).isFalse();
     }
 
     @Test
