@@ -93,6 +93,8 @@ tests:
       - {series: 'mqtt_meta_entry_retries_total{job="mqtt-gateway",instance="one"}', values: '0+10x30'}
       - {series: 'mqtt_meta_member_ready{job="mqtt-meta",instance="two"}', values: '0x30'}
       - {series: 'mqtt_meta_members_differing{job="mqtt-meta",instance="two"}', values: '1x30'}
+      - {series: 'mqtt_meta_member_unreached{job="mqtt-meta",instance="two"}', values: '2x30'}
+      - {series: 'mqtt_meta_disk_slow{job="mqtt-gateway",instance="one"}', values: '1x30'}
       - {series: 'mqtt_meta_disk_low{job="mqtt-gateway",instance="one"}', values: '1x30'}
       - {series: 'mqtt_meta_disk_full{job="mqtt-gateway",instance="one"}', values: '1x30'}
       - {series: 'mqtt_topics_closed_in_use{job="mqtt-gateway",instance="one"}', values: '1x30'}
@@ -145,6 +147,8 @@ tests:
           - {labels: '{alertname="MqttMemberNotReady"}', value: 1}
           - {labels: '{alertname="MqttMetadataDiffers"}', value: 1}
           - {labels: '{alertname="MqttMetadataDamaged"}', value: 1}
+          - {labels: '{alertname="MqttMemberUnreached"}', value: 1}
+          - {labels: '{alertname="MqttDiskSlow"}', value: 1}
           - {labels: '{alertname="MqttDiskLow"}', value: 1}
           - {labels: '{alertname="MqttDiskFull"}', value: 1}
           - {labels: '{alertname="MqttTopicClosed"}', value: 1}

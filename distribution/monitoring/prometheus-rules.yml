@@ -354,6 +354,15 @@ groups:
           description: '{{ $labels.instance }} has no leader, or lacks metadata (ready: {{ $value }}). Keep the other members running; its /readyz names the remedy.'
           help: docs/operation/operation.md#alerts
 
+      - alert: MqttMemberUnreached
+        expr: mqtt_meta_member_unreached > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A metadata member runs, but is not reached
+          description: '{{ $value }} gateways or members get no answers from {{ $labels.instance }}. Its /readyz names them. Check the firewall and the routes.'
+          help: docs/operation/operation.md#alerts
+
       - alert: MqttMetadataDiffers
         expr: mqtt_meta_members_differing > 0
         labels: {severity: critical}
@@ -368,6 +377,14 @@ groups:
         annotations:
           summary: Files of the metadata are damaged
           description: '{{ $labels.instance }} has found damage ({{ $value }}). Check its disk; its /status names the file and the remedy.'
+          help: docs/operation/operation.md#alerts
+
+      - alert: MqttDiskSlow
+        expr: avg_over_time(mqtt_meta_disk_slow[2m]) > 0.5
+        labels: {severity: warning}
+        annotations:
+          summary: The disk of the metadata hangs or is slow
+          description: 'The disk of {{ $labels.instance }} was slow for {{ $value | humanizePercentage }} of two minutes. Check the disk and what else uses it, or replace the host.'
           help: docs/operation/operation.md#alerts
 
       - alert: MqttDiskLow

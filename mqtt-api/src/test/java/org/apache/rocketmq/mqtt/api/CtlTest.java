@@ -300,6 +300,17 @@ final class CtlTest {
     }
 
     @Test
+    void aBadVerdictFailsStatusOnlyIfItIsStrict() {
+        assertThat(run("status", "--strict")).isZero();
+
+        gateway.problems = List.of("broker=a is slow");
+        assertThat(run("status")).isZero();
+        assertThat(run("status", "--strict", "-o", "json")).isOne();
+        assertThat(run("status", "--strict")).isOne();
+        assertThat(printed()).contains("verdict: warning", "broker=a is slow");
+    }
+
+    @Test
     void statusTellsEachProblemOnce(@TempDir Path other) {
         cluster.join("three");
         cluster.kill("three");

@@ -79,6 +79,9 @@ record Command(
     /** Like {@link #BODY}, if the request is also valid without a body. Always the last parameter. */
     static final String OPTIONAL_BODY = "[BODY]";
 
+    /** The option with which a verdict other than {@code ok} fails the command. It is not sent to the gateway. */
+    static final String STRICT = "strict";
+
     private static final Set<String> FLAGS = Set.of(
             "no-queueQos0",
             "no-retain",
@@ -88,6 +91,7 @@ record Command(
             "relay",
             "retain",
             "scram",
+            STRICT,
             "useFile",
             "yes");
 

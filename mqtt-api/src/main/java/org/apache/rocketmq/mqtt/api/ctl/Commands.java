@@ -27,7 +27,8 @@ final class Commands {
 
     private static final List<Command> BASIC = List.of(
             Command.get("status", "/overview")
-                    .help("whether all is well, with totals")
+                    .options(Command.STRICT)
+                    .help("whether all is well, with totals; with --strict, a warning or an error fails the command")
                     .with(Addition.ATTENTION),
             Command.get("cluster", "/cluster")
                     .help(

@@ -120,6 +120,7 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
 
     private int show(Arguments arguments, String path) throws IOException {
         Command command = arguments.command();
+        boolean isStrict = arguments.options().remove(Command.STRICT) != null;
         String reason = command.hasJsonBody() ? arguments.options().remove("reason") : null;
         String json = command.hasJsonBody() ? JsonBody.of(arguments) : null;
         String target = path
@@ -190,6 +191,9 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
         }
         if (command.addition() == Command.Addition.ACCEPTANCE) {
             return shown.get("isAccepted").getAsBoolean() ? 0 : FAILED;
+        }
+        if (isStrict && !answer.body().get("verdict").getAsString().equals("ok")) {
+            return FAILED;
         }
         String failure = PublishWait.failure(arguments.options(), shown);
         if (failure != null) {

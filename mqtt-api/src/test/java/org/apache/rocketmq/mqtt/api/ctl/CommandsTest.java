@@ -68,6 +68,7 @@ final class CommandsTest {
                 .allSatisfy(command -> {
                     JsonObject operation = operation(command);
                     List<String> sent = command.options().stream()
+                            .filter(name -> !name.equals(Command.STRICT))
                             .filter(name -> !name.equals("reason")
                                     || !parameters(operation).contains(name)) // never in a body
                             .map(name -> name.startsWith("no-") ? name.substring(3) : name)
