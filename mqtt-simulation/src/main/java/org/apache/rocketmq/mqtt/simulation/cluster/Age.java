@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 
 /**
  * A number that only grows, and so is large in an old cluster. It starts just below a boundary, so that a run crosses
@@ -46,19 +47,31 @@ public enum Age {
         this.boundaries = Arrays.stream(boundaries).boxed().toList();
     }
 
+    /** The last one is reached in about 100 years at 50 MB/s. */
     private static long[] logBoundaries() {
-        return new long[] {1L << 31, 1L << 32, 1L << 40, 1L << 49};
+        return new long[] {1L << 31, 1L << 32, 1L << 40, 1L << 50, 1L << 50, 3L << 50, (1L << 52) + (1L << 40), 1L << 57
+        };
     }
 
     /** Some numbers stay new, as after the replacement of a broker or of the metadata. */
     public static Variant addTo(Variant variant, RandomGenerator random) {
         Variant old = variant;
         for (Age age : values()) {
-            long boundary = age.boundaries.get(random.nextInt(age.boundaries.size()));
+            List<Long> boundaries = age.boundariesIn(variant);
+            long boundary = boundaries.get(random.nextInt(boundaries.size()));
             long start = boundary - random.nextLong(age.leastBelow, age.mostBelow);
             old = random.nextInt(100) < age.percentIn(variant) ? age.set(old, start) : old;
         }
         return old;
+    }
+
+    /** Without format 6, gateways refuse to store in a log that nears 2^50. */
+    private List<Long> boundariesIn(Variant variant) {
+        boolean isLimited = (this == LOG_OFFSET || this == OTHER_LOG_OFFSET)
+                && !variant.features().contains(Feature.FORMAT_6);
+        return boundaries.stream()
+                .filter(each -> !isLimited || each < CommitLogState.STEP)
+                .toList();
     }
 
     private int percentIn(Variant variant) {
