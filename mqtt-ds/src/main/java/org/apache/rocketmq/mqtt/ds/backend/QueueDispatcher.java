@@ -373,7 +373,7 @@ final class QueueDispatcher implements QueueHandler {
             return assignment.isSure();
         }
         Broker home = store.references().homeOf(first.message());
-        return assignment.isSure() && home != null && home.takesMessages();
+        return assignment.isSure() && home != null && home.acceptsSends();
     }
 
     private CompletionStage<Void> copyAll(List<Dispatch> messages) {

@@ -69,6 +69,7 @@ public final class Broker {
     final LightQueueUse lightQueues;
     final ReplicaChoice replicas;
     final RefusedRequests refusals;
+    final RefusedRequests refusalsOfSlaves;
     volatile long generationWithoutLoss; // the latest one in which this node misses no known message
     volatile boolean isRocketMq; // it has told its version; the broker in memory has none, and no consume queues
     volatile boolean mayUseDLedger = true; // until its configuration is known
@@ -115,6 +116,7 @@ public final class Broker {
         this.lightQueues = new LightQueueUse(host);
         this.replicas = new ReplicaChoice(host);
         this.refusals = new RefusedRequests(host::nanos);
+        this.refusalsOfSlaves = new RefusedRequests(host::nanos);
         this.interruptedSends = new InterruptedSends(host);
         this.name = name;
         this.servers = new AtomicValue<>(new BrokerServers(address, true, true, List.of(), host.nanos(), host.nanos()));
@@ -308,8 +310,13 @@ public final class Broker {
                 && !logState().isExhausted();
     }
 
+    /** Like {@link #takesMessages}, but also false while only an upgrade keeps this gateway from storing there. */
+    public boolean acceptsSends() {
+        return takesMessages() && hasLogPositions();
+    }
+
     /** Whether each gateway could find further messages in its log. Otherwise none are stored there. */
-    public boolean hasLogPositions() {
+    boolean hasLogPositions() {
         return logRoom() != Room.NONE;
     }
 

@@ -234,8 +234,13 @@ public final class BrokerAdmin {
     private CompletionStage<HARuntimeInfo> replication(Broker broker) {
         return connections
                 .callMaster(connections.pulls, broker, RequestCode.GET_BROKER_HA_STATUS, null)
-                .thenApply(response ->
-                        AsyncRemotingClient.body("replication of " + broker, response, HARuntimeInfo.class));
+                .thenApply(response -> {
+                    String what = "replication of " + broker;
+                    if (!AsyncRemotingClient.isSuccess(response)) {
+                        throw broker.refusals.add(RequestCode.GET_BROKER_HA_STATUS, "", what, response);
+                    }
+                    return AsyncRemotingClient.body(what, response, HARuntimeInfo.class);
+                });
     }
 
     /** A controller elects only slaves that are in sync. */

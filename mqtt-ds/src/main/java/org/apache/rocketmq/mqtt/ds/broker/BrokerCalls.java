@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
@@ -366,6 +367,10 @@ public final class BrokerCalls {
             queue.broker().capabilities.update(BrokerCapabilities::withoutPropertyFilter);
             return AsyncRemotingClient.refusal("pull from " + queue, response); // the next pull has no filter
         }
+        if (Stream.of("the topic[", "queueId[").anyMatch(String.valueOf(response.getRemark())::startsWith)) {
+            // An operator has made one topic write-only, or has removed a queue. Readers expect that.
+            return AsyncRemotingClient.refusal("pull from " + queue, response);
+        }
         return refusal(RequestCode.PULL_MESSAGE, "pull from ", queue, server, response);
     }
 
@@ -549,8 +554,18 @@ public final class BrokerCalls {
 
     /** The same for a message that is certain to be in one of these topics or light queues. Each can cost a request. */
     public CompletionStage<Optional<MessageExt>> messageAt(Broker broker, long position, List<String> topics) {
+        return messageAt(broker, position, topics, false);
+    }
+
+    /** The same for a message that is only wanted if it is in one of these topics. */
+    public CompletionStage<Optional<MessageExt>> searchAt(Broker broker, long position, List<String> topics) {
+        return messageAt(broker, position, topics, true);
+    }
+
+    private CompletionStage<Optional<MessageExt>> messageAt(
+            Broker broker, long position, List<String> topics, boolean mayBeElsewhere) {
         Replica server = broker.reachable();
-        return new PositionRead(connections, broker, server, position, topics)
+        return new PositionRead(connections, broker, server, position, topics, mayBeElsewhere)
                 .run()
                 .thenCompose(response -> response.isEmpty()
                         ? CompletableFuture.completedStage(Optional.<MessageExt>empty())

@@ -207,6 +207,7 @@ final class BrokerConnections {
             if (fault != null) {
                 broker.slaveFailed(server.id());
             } else {
+                broker.refusalsOfSlaves.answered(code, RequestHeaders.topicOf(header), response);
                 requireGeneration(broker, generation);
             }
         });
@@ -286,12 +287,10 @@ final class BrokerConnections {
         });
     }
 
-    /** The exception for an error response that the caller cannot handle. That of a master is shown to operators. */
+    /** The exception for an error response that the caller cannot handle. It is shown to operators. */
     static GatewayException refusal(
             Broker broker, Replica server, int code, String topic, String what, RemotingCommand response) {
-        return server.isMaster()
-                ? broker.refusals.add(code, topic, what, response)
-                : AsyncRemotingClient.refusal(what, response);
+        return (server.isMaster() ? broker.refusals : broker.refusalsOfSlaves).add(code, topic, what, response);
     }
 
     /** Completes if a server answers a request that costs it next to nothing, with any code. */

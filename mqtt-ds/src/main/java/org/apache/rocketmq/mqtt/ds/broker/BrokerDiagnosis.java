@@ -38,7 +38,11 @@ final class BrokerDiagnosis {
         } else if (broker.answers() && broker.index.isBehind()) {
             problems.add(problem(broker, Cause.INDEX_BEHIND, ""));
         }
-        List<String> refused = broker.answers() ? broker.refusals.describe() : List.of();
+        List<String> refused = broker.answers()
+                ? broker.refusals.describe()
+                : broker.refusalsOfSlaves.describe().stream()
+                        .map(each -> "at a slave, " + each)
+                        .toList();
         if (!refused.isEmpty()) {
             problems.add(problem(broker, Cause.REFUSES_READS, String.join("; ", refused)));
         }

@@ -54,15 +54,17 @@ public final class KeyIndex {
                         broker,
                         () -> connections.callMaster(
                                 connections.sends, broker, RequestCode.QUERY_MESSAGE, query(topic, key)))
-                .thenApply(response -> messageIn(response, broker, topic, key)
+                .thenApply(response -> messageIn(response, broker, broker.master(), topic, key)
                         .map(found -> broker.positionOf(found.getCommitLogOffset())));
     }
 
     /** All messages with a UNIQ_KEY that the index has. They have no owner yet, so they must not be delivered. */
     public CompletionStage<List<MessageExt>> findAll(Broker broker, String topic, String key) {
+        Replica server = broker.reachable();
         return connections
-                .read(broker.reachable(), broker, RequestCode.QUERY_MESSAGE, query(topic, key))
-                .thenApply(response -> messagesIn(response, broker, topic, key).toList());
+                .read(server, broker, RequestCode.QUERY_MESSAGE, query(topic, key))
+                .thenApply(response ->
+                        messagesIn(response, broker, server, topic, key).toList());
     }
 
     /** Remembers a stored message for {@link #lastIndexed}. Prefers a small one, because each answer contains it. */
@@ -114,7 +116,7 @@ public final class KeyIndex {
                 ? CompletableFuture.completedStage(Optional.empty())
                 : connections
                         .read(slave, broker, RequestCode.QUERY_MESSAGE, query(topic, key))
-                        .thenApply(response -> messageIn(response, broker, topic, key))
+                        .thenApply(response -> messageIn(response, broker, slave, topic, key))
                         .thenCompose(found -> needsCopy && found.isPresent()
                                 ? connections
                                         .requireKnownLog(broker, slave, found.get())
@@ -131,7 +133,7 @@ public final class KeyIndex {
         header.setIndexType(MessageConst.INDEX_KEY_TYPE);
         return connections
                 .callMaster(connections.pulls, broker, RequestCode.QUERY_MESSAGE, header)
-                .thenApply(response -> allIn(response, broker, topic, key)
+                .thenApply(response -> allIn(response, broker, broker.master(), topic, key)
                         .filter(found -> key.equals(found.getKeys()))
                         .toList());
     }
@@ -147,23 +149,26 @@ public final class KeyIndex {
         return header;
     }
 
-    private Optional<MessageExt> messageIn(RemotingCommand response, Broker broker, String topic, String key) {
-        return messagesIn(response, broker, topic, key).findFirst();
+    private Optional<MessageExt> messageIn(
+            RemotingCommand response, Broker broker, Replica server, String topic, String key) {
+        return messagesIn(response, broker, server, topic, key).findFirst();
     }
 
-    private Stream<MessageExt> messagesIn(RemotingCommand response, Broker broker, String topic, String key) {
-        return allIn(response, broker, topic, key).filter(found -> key.equals(MessageCodec.uniqueKey(found)));
+    private Stream<MessageExt> messagesIn(
+            RemotingCommand response, Broker broker, Replica server, String topic, String key) {
+        return allIn(response, broker, server, topic, key).filter(found -> key.equals(MessageCodec.uniqueKey(found)));
     }
 
-    private Stream<MessageExt> allIn(RemotingCommand response, Broker broker, String topic, String key) {
+    private Stream<MessageExt> allIn(
+            RemotingCommand response, Broker broker, Replica server, String topic, String key) {
         return switch (response.getCode()) {
             case ResponseCode.SUCCESS ->
                 EncodedMessages.in(response.getBody()).stream()
                         .filter(found -> topic.equals(found.getTopic()) && isInHistory.test(found));
             case ResponseCode.QUERY_NOT_FOUND -> Stream.empty();
             default ->
-                throw broker.refusals.add(
-                        RequestCode.QUERY_MESSAGE, topic, "message " + key + " on " + broker, response);
+                throw BrokerConnections.refusal(
+                        broker, server, RequestCode.QUERY_MESSAGE, topic, "message " + key + " on " + broker, response);
         };
     }
 

@@ -148,6 +148,18 @@ public final class OpenTopics {
                 : learn(Set.of(topic)).thenApply(done -> isOpen(topic));
     }
 
+    /** The existing topics that devices reach, as the name server and the metadata tell now. */
+    public CompletionStage<List<String>> list() {
+        return routes.topics().thenCompose(latest -> {
+            if (latest.isEmpty()) {
+                throw new GatewayException(Category.RETRY, "the name server knows no topics yet");
+            }
+            Set<String> listed = routes.listed();
+            return learn(listed)
+                    .thenApply(done -> listed.stream().filter(this::isOpen).toList());
+        });
+    }
+
     /** Forgets deleted topics, and decides on new ones while the metadata answers. Never fails. */
     public CompletionStage<Void> refresh() {
         Set<String> listed = routes.listed();

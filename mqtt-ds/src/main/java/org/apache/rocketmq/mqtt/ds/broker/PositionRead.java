@@ -20,8 +20,15 @@ import org.apache.rocketmq.remoting.protocol.ResponseCode;
  * wrong one since 5.5.1. Later releases with access control also refuse a request without a topic. No state; any thread.
  *
  * @param topics each topic or light queue that can have the wanted message, the likeliest first
+ * @param mayBeElsewhere whether the message can be in another topic, where it is not wanted
  */
-record PositionRead(BrokerConnections connections, Broker broker, Replica server, long position, List<String> topics) {
+record PositionRead(
+        BrokerConnections connections,
+        Broker broker,
+        Replica server,
+        long position,
+        List<String> topics,
+        boolean mayBeElsewhere) {
 
     /** The response with the message; empty if it is gone. */
     CompletionStage<Optional<RemotingCommand>> run() {
@@ -41,7 +48,10 @@ record PositionRead(BrokerConnections connections, Broker broker, Replica server
             if (!AccessDenial.isOfOtherTopic(response)) {
                 return CompletableFuture.completedStage(result(topic, response));
             }
-            return index + 1 < topics.size() ? askFrom(index + 1) : afterOtherTopic(topic, response);
+            if (index + 1 < topics.size()) {
+                return askFrom(index + 1);
+            }
+            return mayBeElsewhere ? CompletableFuture.completedStage(gone()) : afterOtherTopic(topic, response);
         });
     }
 

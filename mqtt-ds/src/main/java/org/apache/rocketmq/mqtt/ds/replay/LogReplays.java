@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.replay;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.compat.ClusterFormats;
 import org.apache.rocketmq.mqtt.common.internal.host.FairShares;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
@@ -33,7 +35,6 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
-import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.jspecify.annotations.Nullable;
@@ -204,11 +205,11 @@ public final class LogReplays implements Replays, AutoCloseable {
 
     private CompletionStage<Optional<StoredMessage>> read(Delivery.Queued message, Broker broker) {
         long position = message.place() - message.offset();
-        BrokerCalls calls = context.cluster.calls();
-        return calls.messageAt(broker, position)
+        return context.cluster
+                .calls()
+                .messageAt(broker, position)
                 .exceptionallyCompose(fault -> GatewayException.of(fault).category() == Category.REFUSED
-                        ? CompletableFuture.supplyAsync(this::possibleTopics, thread)
-                                .thenCompose(topics -> calls.messageAt(broker, position, topics))
+                        ? search(broker, position)
                         : CompletableFuture.failedStage(fault))
                 .thenApply(found -> found.stream()
                         .flatMap(read -> LogEntry.in(read, broker, context.parents, topic -> true).stream())
@@ -218,16 +219,32 @@ public final class LogReplays implements Replays, AutoCloseable {
     }
 
     /**
-     * A session does not store the topic of a replayed message, and the replay may have ended. If a broker wants to be told
-     * the topic, it is asked for each one that devices reach, beginning with those of running replays.
+     * For a broker that wants to be told the topic. A session does not store that of a replayed message, and the replay may have
+     * ended. So the broker is asked for the topics of running replays, and then for all that devices reach now.
      */
-    private List<String> possibleTopics() {
-        ParentTopics parents = context.parents;
-        Stream<String> listed = context.cluster.routes().listed().stream()
-                .filter(topic ->
-                        parents.isOpen(topic) && context.cluster.openTopics().isOpen(topic));
-        return Stream.concat(histories.keySet().stream().sorted(), listed.sorted())
-                .flatMap(topic -> Stream.of(topic, parents.defaultBeside(topic)))
+    private CompletionStage<Optional<MessageExt>> search(Broker broker, long position) {
+        Cluster cluster = context.cluster;
+        return CompletableFuture.supplyAsync(() -> withDefaults(histories.keySet()), thread)
+                .thenCompose(running -> running.isEmpty()
+                        ? CompletableFuture.completedStage(Optional.<MessageExt>empty())
+                        : cluster.calls().searchAt(broker, position, running))
+                .thenCompose(found -> found.isPresent()
+                        ? CompletableFuture.completedStage(found)
+                        : cluster.openTopics()
+                                .list()
+                                .thenCompose(open -> cluster.calls()
+                                        .searchAt(
+                                                broker,
+                                                position,
+                                                withDefaults(open.stream()
+                                                        .filter(context.parents::isOpen)
+                                                        .toList()))));
+    }
+
+    private List<String> withDefaults(Collection<String> topics) {
+        return topics.stream()
+                .sorted()
+                .flatMap(topic -> Stream.of(topic, context.parents.defaultBeside(topic)))
                 .distinct()
                 .toList();
     }

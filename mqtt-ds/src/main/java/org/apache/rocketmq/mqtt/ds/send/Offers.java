@@ -62,7 +62,7 @@ final class Offers {
     }
 
     private static boolean addsEntries(Broker broker) {
-        return broker.takesMessages() && broker.hasLogPositions() && !broker.hasReachedQuota();
+        return broker.acceptsSends() && !broker.hasReachedQuota();
     }
 
     /**

@@ -97,7 +97,7 @@ public final class OrphanedBursts implements Duties.Duty {
             String name = PREFIX + broker.name();
             long generation = broker.logGeneration();
             Long done = restored.get(name);
-            if (!broker.takesMessages() || broker.mayHaveOtherLog() || (done != null && done >= generation)) {
+            if (!broker.acceptsSends() || broker.mayHaveOtherLog() || (done != null && done >= generation)) {
                 return CompletableFuture.completedStage(null);
             }
             if (done == null) {

@@ -66,7 +66,7 @@ record SendAttempts(SenderKey key, SendContext context) {
                     : null;
             return there == null ? context.layout().home(queues, key.topic(), key.publisher(), hash()) : there;
         }
-        QueueAddress queue = only.takesMessages() ? context.layout().queueAt(queues, only, hash()) : null;
+        QueueAddress queue = only.acceptsSends() ? context.layout().queueAt(queues, only, hash()) : null;
         if (queue == null) {
             throw new GatewayException(Category.REFUSED, only + " takes no messages of topic " + key.parent());
         }

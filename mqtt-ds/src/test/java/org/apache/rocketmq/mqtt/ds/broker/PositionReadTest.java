@@ -24,6 +24,8 @@ import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads by log position, with the responses of RocketMQ 5.5.1 and of its successor with access control. */
 final class PositionReadTest {
@@ -133,6 +135,48 @@ final class PositionReadTest {
         assertThat(read(700, "other")).isPresent();
 
         assertThat(named).containsExactly("other", NONE);
+    }
+
+    @Test
+    void findsNothingInASearchOfOtherTopics() {
+        assertThat(calls.searchAt(broker, 700, List.of("a", "b"))
+                        .toCompletableFuture()
+                        .join())
+                .isEmpty();
+
+        assertThat(named).containsExactly("a", "b");
+        assertThat(broker.problems()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"the topic[site] pulling message is forbidden", "queueId[7] is illegal, topic:[site]"})
+    void doesNotReportASettingOfOneTopic(String remark) {
+        master.answers(RequestCode.PULL_MESSAGE, request -> ScriptedServer.code(ResponseCode.NO_PERMISSION, remark));
+
+        assertThatThrownBy(calls.pull(new QueueAddress(broker, "site", 7), PullFilter.ALL, 0, 1, 0)
+                        .toCompletableFuture()::join)
+                .hasMessageContaining(remark);
+
+        assertThat(broker.problems()).isEmpty();
+    }
+
+    @Test
+    void reportsTheRefusalOfASlaveWhileTheMasterIsAway() {
+        try (ScriptedServer slave = new ScriptedServer()) {
+            slave.answers(
+                    RequestCode.VIEW_MESSAGE_BY_ID,
+                    request -> ScriptedServer.code(ResponseCode.NO_PERMISSION, "no right"));
+            Brokers.addSlave(broker, slave.address());
+            Brokers.leaveOut(broker);
+
+            assertThatThrownBy(() -> read(700, "site")).hasMessageContaining("no right");
+
+            assertThat(broker.problems())
+                    .map(BrokerProblem::detail)
+                    .contains("at a slave, reads by log position: code 16, no right");
+            Brokers.useAgain(broker);
+            assertThat(broker.problems()).isEmpty();
+        }
     }
 
     @Test

@@ -63,6 +63,13 @@ final class NextRocketMqTest {
         deliverAgain("$s/earliest/a/x/+");
     }
 
+    @Test
+    void readsTheMessagesOfAReplayThatHasEnded() {
+        at(23_000, new Action.Unsubscribe(DEVICE, "$s/earliest/a/x/+"));
+
+        deliverAgain("$s/earliest/a/x/+");
+    }
+
     private Outcome deliverAgain(String filter) {
         at(5_000, new Action.Publish(WRITER, Content.of("a/creates/its/topic", 1)));
         at(5_500, new Action.Subscribe(DEVICE, filter, 1, List.of()));

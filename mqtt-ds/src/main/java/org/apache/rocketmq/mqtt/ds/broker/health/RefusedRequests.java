@@ -14,7 +14,7 @@ import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 
 /**
- * The kinds of request that one master refuses, although the gateway has no other way to get the answer. That happens after
+ * The kinds of request that a master or its slaves refuse, although the gateway has no other way to get the answer. That happens after
  * a change of its rights or its version, and would otherwise only delay messages. One entry for each kind; thread-safe.
  */
 public final class RefusedRequests {
@@ -87,6 +87,7 @@ public final class RefusedRequests {
             case RequestCode.GET_MAX_OFFSET, RequestCode.QUERY_CONSUME_QUEUE -> "ends of queues";
             case RequestCode.GET_TOPIC_STATS_INFO -> "statistics of topics";
 
+            case RequestCode.GET_BROKER_HA_STATUS -> "the state of its slaves";
             default -> "request " + request;
         };
     }

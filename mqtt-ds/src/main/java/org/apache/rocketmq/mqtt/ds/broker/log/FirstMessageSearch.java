@@ -178,6 +178,9 @@ final class FirstMessageSearch {
             if (AsyncRemotingClient.isSuccess(response)) {
                 return use.apply(response);
             }
+            if (response.getCode() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) { // then no topic can be searched
+                throw AsyncRemotingClient.refusal("search for the first message of " + broker, response);
+            }
             if (response.getCode() != ResponseCode.TOPIC_NOT_EXIST) {
                 LOG.info(
                         "broker={} topic={} is not searched for the first message of the new master: code {}, {}",
