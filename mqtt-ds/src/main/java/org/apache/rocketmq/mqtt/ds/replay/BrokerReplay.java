@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.replay;
 
-import com.google.common.primitives.Ints;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -198,7 +197,9 @@ final class BrokerReplay {
                                 failures = 0;
                                 idleSteps = examined > 0 || source.reached() > before ? 0 : idleSteps + 1;
                                 if (idleSteps > 1) { // the first one only learns the horizon
-                                    context.after(IDLE.pauseMillis(Ints.saturatedCast(idleSteps - 2)), this::readDone);
+                                    context.after(
+                                            IDLE.pauseMillis((int) Math.min(idleSteps - 2, Integer.MAX_VALUE)),
+                                            this::readDone);
                                 } else {
                                     readDone();
                                 }
