@@ -295,7 +295,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The commit logs of RocketMQ brokers near the limit from which on nothing is stored there
-          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Upgrade all gateways, and remove compatibleWith. If that is done, replace them with brokers of other names.'
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Upgrade all gateways, and remove compatibleWith. Only if the problem remains, replace them with brokers of other names.'
           help: docs/operation/operation.md#alerts
 
       - alert: MqttBrokerLogTooLong
@@ -304,7 +304,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Nothing is stored at RocketMQ brokers, because their commit logs are too long
-          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Upgrade all gateways, and remove compatibleWith. If that is done, replace them with brokers of other names.'
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Upgrade all gateways, and remove compatibleWith. Only if the problem remains, replace them with brokers of other names.'
           help: docs/operation/operation.md#alerts
 
       - alert: MqttStoreRetries

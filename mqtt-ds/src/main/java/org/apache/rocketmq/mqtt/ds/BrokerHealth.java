@@ -55,7 +55,7 @@ final class BrokerHealth implements BrokerListener {
 
     /** The number of brokers that store new messages, as far as is known. */
     long storing() {
-        return topics.writableBrokers().size();
+        return topics.writableBrokers().stream().filter(Broker::acceptsSends).count();
     }
 
     /** By the name of the broker. */

@@ -638,6 +638,11 @@ public final class DataServer implements AutoCloseable {
 
     /** Whether a broker answers and accepts messages. The name server lists a broker for some time after its end. */
     public boolean takesMessages() {
+        return !topics.writableBrokers().isEmpty();
+    }
+
+    /** Like {@link #takesMessages}, but also false while only an upgrade keeps this gateway from storing. */
+    public boolean storesMessages() {
         return health.storing() > 0;
     }
 

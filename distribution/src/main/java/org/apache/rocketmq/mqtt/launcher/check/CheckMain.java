@@ -73,6 +73,7 @@ public final class CheckMain {
                 Host.system(),
                 Network.system(),
                 settings.store(),
+                settings.metadata().allowsFormat6(),
                 settings.nameServerSetting(),
                 formerDefaults(settings),
                 out)) {

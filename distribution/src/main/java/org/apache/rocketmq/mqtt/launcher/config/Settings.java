@@ -184,6 +184,10 @@ public record Settings(
             return Features.compatibleWith(compatibleWith).isBeforeFormat4();
         }
 
+        public boolean allowsFormat6() {
+            return Features.compatibleWith(compatibleWith).hasFormat6();
+        }
+
         public boolean isInside() {
             return members.isEmpty();
         }

@@ -23,7 +23,7 @@ public record CheckOutput(int status, String text) {
     }
 
     /** @param more keys, as environment variables */
-    static CheckOutput of(String nameServers, Map<String, String> more) throws IOException {
+    public static CheckOutput of(String nameServers, Map<String, String> more) throws IOException {
         Map<String, String> environment = new HashMap<>(more);
         environment.put("MQTT_NAMESRV_ADDR", nameServers);
         environment.putIfAbsent("MQTT_AUTH", "anonymous");

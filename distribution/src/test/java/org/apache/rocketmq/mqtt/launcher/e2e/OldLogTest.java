@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.launcher.check.CheckOutput;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +84,9 @@ final class OldLogTest {
             assertThat(gateway.admin("/readyz")).startsWith("ready").contains("2^50", "remove compatibleWith");
             assertThat(gateway.metric("mqtt_broker_problems{cause=\"log_too_long\""))
                     .isOne();
+            assertThat(gateway.metric("mqtt_brokers_storing")).isZero();
+            assertThat(CheckOutput.of(rocketMq.nameServer(), keys).text())
+                    .contains("compatibleWith store nothing there");
             assertThatThrownBy(() -> device.publish(TOPIC, "refused"))
                     .as("closed without PUBACK, so that the device sends it again")
                     .isInstanceOf(MqttSessionExpiredException.class);

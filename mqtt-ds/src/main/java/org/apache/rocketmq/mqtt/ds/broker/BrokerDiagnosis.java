@@ -46,9 +46,8 @@ final class BrokerDiagnosis {
         if (!refused.isEmpty()) {
             problems.add(problem(broker, Cause.REFUSES_READS, String.join("; ", refused)));
         }
-        Room room = broker.logRoom();
-        if (room != Room.AMPLE) {
-            problems.add(ofLog(broker, room == Room.NONE ? Cause.LOG_TOO_LONG : Cause.LOG_NEARS_LIMIT));
+        if (broker.logRoom() != Room.AMPLE) {
+            problems.add(ofLog(broker));
         }
         List<Replica> slaves = broker.slaves();
         if (!broker.answers() && !slaves.isEmpty() && broker.replicas.willing(slaves) == null) {
@@ -57,8 +56,11 @@ final class BrokerDiagnosis {
         return problems;
     }
 
-    static BrokerProblem ofLog(Broker broker, Cause cause) {
-        boolean isOfUpgrade = broker.logState().room(true) != broker.logRoom();
+    /** For a broker whose log has little or no room. */
+    static BrokerProblem ofLog(Broker broker) {
+        Room room = broker.logRoom();
+        Cause cause = room == Room.NONE ? Cause.LOG_TOO_LONG : Cause.LOG_NEARS_LIMIT;
+        boolean isOfUpgrade = broker.logState().room(true) != room;
         return problem(broker, cause, isOfUpgrade ? "2^50 bytes for releases before 2.2.0" : "8,192 log generations");
     }
 

@@ -26,12 +26,15 @@ import org.apache.rocketmq.mqtt.ds.broker.CommitLogCheck.Verdict;
 import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
 import org.apache.rocketmq.mqtt.ds.broker.health.PacedProbe;
 import org.apache.rocketmq.mqtt.ds.broker.health.PacedProbe.Outcome;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState.Room;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Keeps the marks and log generations of all brokers up to date. Callers share requests. Any thread may call; the checks run on one. */
 public final class CommitLogTracker {
@@ -56,6 +59,7 @@ public final class CommitLogTracker {
     private final Supplier<BrokerListener> listener;
     private final Map<Broker, Master> masters = new ConcurrentHashMap<>();
     private final Map<Broker, SharedRequest<Void>> adoptions = new HashMap<>(); // of the owner
+    private final Map<Broker, Room> loggedRooms = new ConcurrentHashMap<>();
     private final Executor owner;
     private volatile boolean closed;
 
@@ -242,11 +246,20 @@ public final class CommitLogTracker {
         if (verdict == Verdict.NEW_GENERATION) {
             onGeneration(broker);
         }
+        logRoom(broker);
         if (isFirst) {
             save();
             listener.get().onAvailable(broker);
         }
         return Outcome.ANSWERED;
+    }
+
+    private void logRoom(Broker broker) {
+        Room room = broker.logRoom();
+        if (loggedRooms.put(broker, room) != room && room != Room.AMPLE) {
+            BrokerProblem problem = BrokerDiagnosis.ofLog(broker);
+            LOG.atLevel(problem.isError() ? Level.ERROR : Level.WARN).log(problem.text());
+        }
     }
 
     private void onGeneration(Broker broker) {

@@ -29,7 +29,6 @@ import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
-import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -155,7 +154,7 @@ public final class SendCalls {
     private <T> CompletionStage<T> withoutPosition(Broker broker) {
         return broker.hasFirstMark()
                 ? CompletableFuture.failedStage(AsyncRemotingClient.notSent(
-                        BrokerDiagnosis.ofLog(broker, Cause.LOG_TOO_LONG).text()))
+                        BrokerDiagnosis.ofLog(broker).text()))
                 : connections.hold(broker, "may have a log that is too long for earlier releases");
     }
 

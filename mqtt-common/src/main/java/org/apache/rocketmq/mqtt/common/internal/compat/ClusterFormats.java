@@ -23,9 +23,4 @@ public record ClusterFormats(Nodes nodes) {
     public boolean hasFormat5() {
         return nodes.allSupport(Feature.FORMAT_5);
     }
-
-    /** All that release 2.1.0 lacks. */
-    public boolean hasFormat6() {
-        return nodes.allSupport(Feature.FORMAT_6);
-    }
 }

@@ -31,6 +31,10 @@ public record Features(Set<String> names) {
                 .orElse(ALL);
     }
 
+    public boolean hasFormat6() {
+        return names.contains(Feature.FORMAT_6.name());
+    }
+
     public boolean isBeforeFormat3() {
         return !names.contains(Feature.SENT_AHEAD.name());
     }
