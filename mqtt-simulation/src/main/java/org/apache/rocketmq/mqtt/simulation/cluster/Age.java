@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.cluster;
 
+import com.google.common.collect.ImmutableList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -39,12 +40,12 @@ public enum Age {
 
     private final long leastBelow;
     private final long mostBelow;
-    private final List<Long> boundaries;
+    private final ImmutableList<Long> boundaries;
 
     Age(long leastBelow, long mostBelow, long... boundaries) {
         this.leastBelow = leastBelow;
         this.mostBelow = mostBelow;
-        this.boundaries = Arrays.stream(boundaries).boxed().toList();
+        this.boundaries = Arrays.stream(boundaries).boxed().collect(ImmutableList.toImmutableList());
     }
 
     /** The last one is reached in about 100 years at 50 MB/s. */

@@ -18,7 +18,12 @@ public record MetaAge(
     MemoryStorage newTables() {
         MemoryStorage tables = new MemoryStorage();
         if (!equals(NEW)) {
-            EarlierState.write(tables, this);
+            EarlierState.write(
+                    tables,
+                    terms,
+                    entries - 1,
+                    new EarlierState.Counters(epoch, routeRevision, clusterRevision),
+                    bookmarks);
         }
         return tables;
     }
