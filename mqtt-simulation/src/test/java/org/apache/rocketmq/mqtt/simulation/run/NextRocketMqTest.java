@@ -52,7 +52,7 @@ final class NextRocketMqTest {
     void readsFromAWideBucket() {
         hasRocksDb = true;
         keys.put(Variant.MOST_NAMES, "1000000");
-        steps.add(new UseUpNames(Duration.ofMillis(6_000), 0, 16, Duration.ZERO));
+        steps.add(new UseUpNames(Duration.ofSeconds(6), 0, 16, Duration.ZERO));
 
         assertThat(deliverAgain(TOPIC).counts().get("mqtt_store_bucket_entries"))
                 .isPositive();
@@ -78,7 +78,7 @@ final class NextRocketMqTest {
         at(21_000, new Action.Publish(WRITER, new Content(List.of(TOPIC, TOPIC, TOPIC), 1, Content.Option.NONE, 1)));
         at(21_500, new Action.Send(Content.of(TOPIC, 1)));
         steps.add(new ServerFault(
-                Duration.ofMillis(25_000), Target.gateway(0), ServerFault.How.CRASH, Duration.ofSeconds(2)));
+                Duration.ofSeconds(25), Target.gateway(0), ServerFault.How.CRASH, Duration.ofSeconds(2)));
         at(45_000, new Action.Publish(WRITER, Content.of(TOPIC, 1)));
 
         BrokerSetup broker = new BrokerSetup(Flavour.NEXT, Replication.NONE, false, true, hasRocksDb);
