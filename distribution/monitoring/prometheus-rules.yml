@@ -135,6 +135,14 @@ groups:
           description: '{{ $value }} subscriptions on {{ $labels.instance }} have been behind for 15 minutes, more than 10 %.'
           help: docs/operation/operation.md#alerts
 
+      - alert: MqttGatewaySteppedBack
+        expr: avg_over_time(mqtt_stepped_back[5m]) > 0.2
+        labels: {severity: warning}
+        annotations:
+          summary: A gateway has given up its work, because it does not reach a broker that others reach
+          description: '{{ $labels.instance }} has stepped back for {{ $value | humanizePercentage }} of five minutes; bin/mqttctl status names the broker. Check its firewall and routes.'
+          help: docs/operation/operation.md#alerts
+
       - alert: MqttGatewaysNotLinked
         expr: sum by (job, instance) (increase(mqtt_peer_events_total{way="topic"}[2m])) > 0
         for: 5m

@@ -34,6 +34,7 @@ import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.ClientEventListeners;
+import org.apache.rocketmq.mqtt.common.internal.stepback.StepBack;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -628,6 +629,26 @@ class GatewayBeans {
                 new MetadataQueries(metadata::counts, metadata::cluster, host));
     }
 
+    /** Null if {@code storeClass} replaces RocketMQ. */
+    @Bean(destroyMethod = "close")
+    @Nullable
+    StepBack stepBack(
+            Settings settings,
+            GatewayState stage,
+            Metadata metadata,
+            Storage storage,
+            Gateways gateways,
+            ThreadScheduler scheduler,
+            Meters meters,
+            Host host) {
+        GatewayWork work = new GatewayWork(stage, metadata, settings.connect().drainPerSecond());
+        return storage.health()
+                .probe()
+                .map(brokers ->
+                        new StepBack(host, scheduler, gateways.nodes(), gateways.peers(), brokers, work, meters))
+                .orElse(null);
+    }
+
     /** Created last, because other gateways send requests at once. The monitoring pages exist before and after it. */
     @Bean(destroyMethod = "close")
     @DependsOn({"adminServer", "passwdRelay"})
@@ -657,6 +678,7 @@ class GatewayBeans {
         stage.enforcesWith(server.accessChanges());
         LoopCpuTime.measure(clientLoops, ports.meters());
         stage.guardedBy(server::guardStatus);
+        stage.hasRoomFor(server::room);
         stage.servesGroups(server::groupStatus);
         peering.follow(nodes);
         Launch.step("the listeners for MQTT");

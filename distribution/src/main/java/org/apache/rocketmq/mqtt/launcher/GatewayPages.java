@@ -62,7 +62,11 @@ record GatewayPages(
     private Readiness ownReadiness() {
         return stage.isStarting()
                 ? Readiness.notYet("starting")
-                : Readiness.of(stage.isDraining(), metadata.isReady() && access.isCurrent(), true);
+                : stage.steppedBack()
+                        .filter(reason -> !stage.isDraining())
+                        .map(Readiness::notYet)
+                        .orElseGet(
+                                () -> Readiness.of(stage.isDraining(), metadata.isReady() && access.isCurrent(), true));
     }
 
     String status() {

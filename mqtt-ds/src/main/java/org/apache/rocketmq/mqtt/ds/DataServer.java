@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.internal.port.BrokerProbe;
 import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.port.TopicAdmission;
 import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
@@ -59,6 +60,7 @@ import org.apache.rocketmq.mqtt.ds.backend.RouteRequestHandler;
 import org.apache.rocketmq.mqtt.ds.backend.TopicFollower;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.MasterProbe;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.bucket.Boundaries;
@@ -674,6 +676,11 @@ public final class DataServer implements AutoCloseable {
     /** For the launcher: what is wrong with each broker now. Its settings are in {@link #findings}. */
     public List<BrokerProblem> problems() {
         return health.problems();
+    }
+
+    /** For the launcher. */
+    public BrokerProbe probe() {
+        return new MasterProbe(cluster);
     }
 
     /** See {@code OpenTopics.problems}. */

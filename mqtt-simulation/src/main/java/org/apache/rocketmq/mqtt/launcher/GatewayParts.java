@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.state.Forward;
+import org.apache.rocketmq.mqtt.common.internal.stepback.StepBack;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -57,6 +58,7 @@ public final class GatewayParts {
     private final Tenants tenants;
     private final GatewayPages pages;
     private final DeviceFeatures devices;
+    private final StepBack stepBack;
 
     /**
      * What a gateway otherwise takes from its machine.
@@ -151,6 +153,8 @@ public final class GatewayParts {
                     storage.health(),
                     peering.peers(),
                     new MetadataQueries(metadata::counts, metadata::cluster, host));
+            stepBack = own(Objects.requireNonNull(
+                    beans.stepBack(settings, stage, metadata, storage, gateways, scheduler, meters, host)));
             MqttServer server = own(beans.mqttServer(
                     settings,
                     ports,
@@ -219,6 +223,10 @@ public final class GatewayParts {
     /** What {@code /readyz} answers. */
     public Readiness readiness() {
         return pages.shortReadiness();
+    }
+
+    public boolean hasSteppedBack() {
+        return stepBack.hasSteppedBack();
     }
 
     /** An operator sends the clients to other gateways, or ends that. */

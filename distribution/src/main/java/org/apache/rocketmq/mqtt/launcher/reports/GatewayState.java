@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.launcher.reports;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessChanges;
@@ -24,6 +25,8 @@ public final class GatewayState {
     private volatile @Nullable AccessChanges accessChanges;
     private volatile boolean started;
     private volatile boolean draining;
+    private volatile @Nullable String steppedBack;
+    private volatile IntSupplier room = () -> 0;
 
     private record Urls(List<String> mqtt, List<String> amqp) {}
 
@@ -133,12 +136,39 @@ public final class GatewayState {
 
     /** An operator sends the clients of this gateway to others, or ends that. The gateway does not stop. */
     public void drain(boolean isWanted) {
+        change(() -> draining = isWanted);
+    }
+
+    /** Like a drain, but apart from that of an operator: neither ends the other. A null reason ends it. */
+    public void stepBack(@Nullable String reason) {
+        change(() -> steppedBack = reason);
+    }
+
+    private synchronized void change(Runnable change) {
         ConnectedClients connected = clients();
-        boolean wasDraining = draining;
-        draining = isWanted;
-        if (isWanted && !wasDraining) {
-            connected.drain(this::isDraining);
+        boolean hadBegun = sendsClientsAway();
+        change.run();
+        if (!hadBegun && sendsClientsAway()) {
+            connected.drain(this::sendsClientsAway);
         }
+    }
+
+    public boolean sendsClientsAway() {
+        return draining || steppedBack != null;
+    }
+
+    /** Why the gateway sends its clients away by itself; empty if it does not. */
+    public Optional<String> steppedBack() {
+        return Optional.ofNullable(steppedBack);
+    }
+
+    public void hasRoomFor(IntSupplier connections) {
+        room = connections;
+    }
+
+    /** For how many further connections it has room. */
+    public int room() {
+        return room.getAsInt();
     }
 
     public boolean isDraining() {

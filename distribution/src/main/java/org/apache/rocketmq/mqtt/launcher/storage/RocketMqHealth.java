@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.port.BrokerProbe;
 import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
@@ -43,6 +44,11 @@ record RocketMqHealth(DataServer dataServer, List<String> nameServers) implement
     @Override
     public List<BrokerProblem> problems() {
         return dataServer.problems();
+    }
+
+    @Override
+    public Optional<BrokerProbe> probe() {
+        return Optional.of(dataServer.probe());
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.report.SystemSource;
+import org.apache.rocketmq.mqtt.common.internal.port.BrokerProbe;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
@@ -39,6 +40,10 @@ public interface StorageHealth {
 
     default List<BrokerProblem> problems() {
         return List.of();
+    }
+
+    default Optional<BrokerProbe> probe() {
+        return Optional.empty();
     }
 
     default List<String> closedTopicsInUse() {

@@ -75,7 +75,9 @@ public interface Peers {
         /** Waits for the AMQP messages that count on bindings. Older gateways do not know it. */
         ROUTED_SENDS(27),
         /** Waits until the earlier retained messages of a topic are stored. Older gateways do not know it. */
-        EARLIER_RETAINED(28);
+        EARLIER_RETAINED(28),
+        /** Asks whether the node reaches a broker that the caller does not reach. Older gateways do not know it. */
+        BROKER_REACH(29);
 
         private final int number;
 

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
@@ -41,6 +42,7 @@ public final class QueueKeeper {
     private final List<GroupServices> loops;
     private final EventExecutor executor;
     private final Nodes nodes;
+    private final BooleanSupplier isDraining;
     private final Future<?> timer;
 
     /** The unused queues that need no holder, with the epochs of their last claims. Only a new claim changes a queue. */
@@ -51,7 +53,10 @@ public final class QueueKeeper {
     private int secondsLeft;
     private volatile boolean isClosed;
 
-    public QueueKeeper(SharedGroups groups, ClientDirectory sessions, List<GroupServices> loops) {
+    /** @param isDraining whether this gateway leaves new work to others */
+    public QueueKeeper(
+            SharedGroups groups, ClientDirectory sessions, List<GroupServices> loops, BooleanSupplier isDraining) {
+        this.isDraining = isDraining;
         this.groups = groups;
         this.sessions = sessions;
         this.loops = List.copyOf(loops);
@@ -62,7 +67,11 @@ public final class QueueKeeper {
     }
 
     private void eachSecond() {
-        if (isSearching || --secondsLeft > 0 || !loops.get(0).formats().hasQueuePolicies() || !nodes.isLeaseSure()) {
+        if (isSearching
+                || --secondsLeft > 0
+                || !loops.get(0).formats().hasQueuePolicies()
+                || !nodes.isLeaseSure()
+                || isDraining.getAsBoolean()) {
             return;
         }
         isSearching = true;

@@ -202,6 +202,11 @@ public final class ConnectionLimiter {
         return connections.get() >= maxConnections;
     }
 
+    /** For how many further connections the node has room; none while it is overloaded. */
+    public int room() {
+        return isOverloaded() ? 0 : Math.max(0, maxConnections - connections.get());
+    }
+
     public boolean isOverloaded() {
         return overloaded.getAsBoolean();
     }

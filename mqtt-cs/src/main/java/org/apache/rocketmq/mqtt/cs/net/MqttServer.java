@@ -294,7 +294,13 @@ public final class MqttServer implements AutoCloseable {
         queueKeeper = new QueueKeeper(
                 node.groups(),
                 sessions,
-                loops.values().stream().map(EventLoopServices::forGroups).toList());
+                loops.values().stream().map(EventLoopServices::forGroups).toList(),
+                node.connectionLimiter()::isDraining);
+    }
+
+    /** For how many further connections this gateway has room. */
+    public int room() {
+        return node.connectionLimiter().room();
     }
 
     /** Makes the targets of forwards to other MQTT servers. To be called once, after {@link #start}. */

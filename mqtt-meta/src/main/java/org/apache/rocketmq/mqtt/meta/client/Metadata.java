@@ -468,6 +468,20 @@ public final class Metadata implements AutoCloseable {
         return duties;
     }
 
+    /** See {@link MetaDuties#rest}. */
+    public CompletionStage<Void> releaseDuties() {
+        return duties.rest();
+    }
+
+    public void takeDuties() {
+        duties.resume();
+    }
+
+    /** See {@link NodeLease#startNewRun}. */
+    public void startNewRun() {
+        lease.startNewRun();
+    }
+
     public SessionStore sessions() {
         return sessions;
     }

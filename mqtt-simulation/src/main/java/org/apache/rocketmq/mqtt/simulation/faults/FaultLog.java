@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.launcher.GatewayParts;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.simulation.checks.Disturbance;
@@ -21,6 +22,9 @@ import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerGroup;
 public final class FaultLog {
     private static final Duration CHECK = Duration.ofMillis(50);
 
+    /** A gateway may still wait for an answer that the fault has delayed. */
+    private static final Duration STEP_BACK_DELAY = Duration.ofSeconds(4);
+
     private final World world;
     private final Cluster cluster;
     private final List<Disturbance> all = new ArrayList<>();
@@ -28,6 +32,7 @@ public final class FaultLog {
     private final long[] memberFailsUntil = new long[Cluster.MEMBERS];
     private boolean lacksMetadata;
     private boolean lacksSlave;
+    private final Set<Integer> steppedBack = new HashSet<>();
     private long ordersGivenUp;
     private final Set<String> announcedBoundaries = new HashSet<>();
 
@@ -53,8 +58,12 @@ public final class FaultLog {
 
     /** @param isHealed is asked after the duration, until it is true */
     void add(Kind kind, int gateway, int other, Duration lasts, BooleanSupplier isHealed) {
+        add(new Disturbance(kind, gateway, other, world.nanos(), world.nanos()), lasts, isHealed);
+    }
+
+    private void add(Disturbance begun, Duration lasts, BooleanSupplier isHealed) {
         int index = all.size();
-        all.add(new Disturbance(kind, gateway, other, world.nanos(), world.nanos()));
+        all.add(begun);
         open.add(index);
         endAfter(lasts, index, isHealed);
     }
@@ -94,6 +103,7 @@ public final class FaultLog {
         checkBoundaries();
         checkOrder();
         checkSlaves();
+        IntStream.range(0, cluster.gatewayCount()).forEach(this::checkStepBack);
         world.after(CHECK, this::watchMetadata);
     }
 
@@ -116,6 +126,32 @@ public final class FaultLog {
                 return !lacksSlave;
             });
         }
+    }
+
+    /** For its clients and its work, it is a stop. Only a fault between this gateway and a broker may cause it. */
+    private void checkStepBack(int gateway) {
+        BooleanSupplier isBack = () -> cluster.gateway(gateway)
+                .server()
+                .filter(GatewayParts::hasSteppedBack)
+                .isPresent();
+        if (!isBack.getAsBoolean() || !steppedBack.add(gateway)) {
+            return;
+        }
+        if (disturbances().stream()
+                .noneMatch(each -> each.kind() == Kind.BROKER_FAILED
+                        && each.gateway() == gateway
+                        && each.to() >= world.nanos() - STEP_BACK_DELAY.toNanos())) {
+            world.fail("needless-step-back", cluster.gateway(gateway).machine().name());
+        }
+        long since = world.nanos() - CHECK.toNanos();
+        add(
+                new Disturbance(Kind.GATEWAY_ENDED, gateway, Disturbance.ANY, since, since),
+                CHECK,
+                () -> !isBack.getAsBoolean());
+        add(
+                new Disturbance(Kind.GATEWAY_STOPPED, gateway, Disturbance.ANY, since, since),
+                CHECK,
+                () -> !isBack.getAsBoolean() && steppedBack.remove(gateway));
     }
 
     private void checkOrder() {

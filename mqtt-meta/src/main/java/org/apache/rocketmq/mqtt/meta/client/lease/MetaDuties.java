@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client.lease;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -45,9 +47,10 @@ public final class MetaDuties implements Duties, AutoCloseable {
 
     // used by the scheduler's thread only
     private final TreeMap<String, LocalDuty> localDuties = new TreeMap<>();
-    private final CompletableFuture<Void> allEnded = new CompletableFuture<>();
+    private final List<CompletableFuture<Void>> awaitingRelease = new ArrayList<>();
     private ClusterState clusterState = ClusterState.UNKNOWN;
     private boolean isLeaving;
+    private boolean isResting;
 
     private volatile boolean closed;
 
@@ -96,8 +99,30 @@ public final class MetaDuties implements Duties, AutoCloseable {
 
     /** Completes when this node has released all duties. It does not take any again. */
     CompletionStage<Void> endAll() {
-        later(() -> isLeaving = true);
-        return allEnded;
+        return releaseAfter(() -> isLeaving = true);
+    }
+
+    /** Completes when this node has released all duties. It takes none until {@link #resume}, and then the stage may never complete. */
+    public CompletionStage<Void> rest() {
+        return releaseAfter(() -> isResting = true);
+    }
+
+    public void resume() {
+        later(() -> {
+            isResting = false;
+            if (!isLeaving) {
+                awaitingRelease.clear();
+            }
+        });
+    }
+
+    private CompletionStage<Void> releaseAfter(Runnable change) {
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        later(() -> {
+            change.run();
+            awaitingRelease.add(released);
+        });
+        return released;
     }
 
     /** Changes something on the scheduler's thread, and then updates all duties. */
@@ -110,8 +135,10 @@ public final class MetaDuties implements Duties, AutoCloseable {
 
     private void update() {
         localDuties.values().forEach(LocalDuty::update);
-        if (isLeaving && localDuties.values().stream().allMatch(duty -> duty.phase == Phase.NOT_HELD)) {
-            allEnded.complete(null);
+        if (!awaitingRelease.isEmpty()
+                && localDuties.values().stream().allMatch(duty -> duty.phase == Phase.NOT_HELD)) {
+            awaitingRelease.forEach(released -> released.complete(null));
+            awaitingRelease.clear();
         }
     }
 
@@ -156,6 +183,7 @@ public final class MetaDuties implements Duties, AutoCloseable {
         /** Whether this node should hold the duty. */
         private boolean isAssigned() {
             return !isLeaving
+                    && !isResting
                     && clusterState.lives(node, lease.incarnation())
                     && (name.equals(readyDuty) || node.equals(DutyAssignment.of(name, clusterState.ready())));
         }

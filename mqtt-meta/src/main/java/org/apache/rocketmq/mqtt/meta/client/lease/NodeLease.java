@@ -380,6 +380,23 @@ public final class NodeLease implements AutoCloseable {
                 });
     }
 
+    /** Ends this run as a stop would, and joins again. Has no effect while the node joins, because it then has no run. */
+    public void startNewRun() {
+        long run;
+        synchronized (this) {
+            if (!joined || isJoining || hasLeft) {
+                return;
+            }
+            run = incarnation;
+            isJoining = true;
+            nextRun();
+        }
+        LOG.info("this node ends its lease, so that others take over its groups and wills node={}", node);
+        Arrays.stream(partitions).forEach(partition -> leave(partition, run));
+        lost.run();
+        joinAgain();
+    }
+
     /** False if another partition has reported the end of the run before. */
     private synchronized boolean ends(InPartition partition, long run) {
         if (hasLeft || run != incarnation) {

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal.port;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** Which masters this gateway reaches. Any thread; never blocks. */
+public interface BrokerProbe {
+
+    /** The names of the brokers whose master has stopped answering this gateway, sorted. */
+    List<String> unreached();
+
+    /** The addresses of the other masters, by the names of their brokers. */
+    Map<String, String> reached();
+
+    /** Whether a server answers a request that is sent now. Completes within a few seconds, and never fails. */
+    CompletionStage<Boolean> answers(String address);
+}

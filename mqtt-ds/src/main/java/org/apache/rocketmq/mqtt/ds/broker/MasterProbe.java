@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.port.BrokerProbe;
+
+/** The masters of a cluster that answer. A master that only refuses to store counts as reached. No state; any thread. */
+public record MasterProbe(Cluster cluster) implements BrokerProbe {
+
+    @Override
+    public List<String> unreached() {
+        return cluster.expected().stream()
+                .filter(broker -> !broker.answers())
+                .map(Broker::name)
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    public Map<String, String> reached() {
+        return cluster.answering().stream().collect(Collectors.toMap(Broker::name, Broker::address));
+    }
+
+    @Override
+    public CompletionStage<Boolean> answers(String address) {
+        return cluster.calls().connections.ping(address).handle((answer, fault) -> fault == null);
+    }
+}
