@@ -106,13 +106,17 @@ final class RetainedQuery {
         return new RetainedPosition(rest().after(), revision);
     }
 
-    /** Whether a message may be sent with QoS 1 or 2. */
-    boolean mayNeedAcknowledgements() {
+    /**
+     * Whether the rest must follow a reconnect: a message may be sent with QoS 1 or 2, or has to wait.
+     *
+     * @param canSend false while the socket is full, and after a drain has ended the deliveries, which still lets the SUBACK out
+     */
+    boolean isWorthStoring(boolean canSend) {
         return subscription.granted != Qos.AT_MOST_ONCE
                 && (page == null
                         || page.next() != null
                         || page.messages().stream()
-                                .anyMatch(message -> message.head().qos() != Qos.AT_MOST_ONCE));
+                                .anyMatch(message -> !canSend || message.head().qos() != Qos.AT_MOST_ONCE));
     }
 
     DeliveryMemory.RestOfList rest() {

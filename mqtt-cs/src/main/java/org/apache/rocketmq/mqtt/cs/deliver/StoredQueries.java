@@ -22,7 +22,9 @@ final class StoredQueries {
 
     /** Returns false if the session does not keep the messages of the query. */
     boolean add(RetainedQuery query) {
-        if (!context.writer.isStored() || query.subscription.isClosed() || !query.mayNeedAcknowledgements()) {
+        if (!context.writer.isStored()
+                || query.subscription.isClosed()
+                || !query.isWorthStoring(context.output.isWritable())) {
             return false;
         }
         QueueName name = SessionField.retainedOf(query.subscription.queue).name();

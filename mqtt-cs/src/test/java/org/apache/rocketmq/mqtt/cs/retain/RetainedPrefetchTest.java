@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
@@ -299,6 +300,24 @@ final class RetainedPrefetchTest {
         fakes.writes.open();
         gateway.run();
         assertThat(persistent.received()).containsExactly("PUBLISH q2 id=1 retain a m");
+    }
+
+    @Test
+    void sendsTheRetainedMessagesOfASubscribeThatMeetsADrainAfterTheReconnect_MQTT_3_3_1_6() {
+        retain("a", "m", 0);
+        TestClient persistent = persistent("CONNACK 0");
+        fakes.starts.shut();
+        persistent.send(subscribe(1, "a", 1));
+        persistent.fire(EndRequest.STOP);
+        fakes.starts.open();
+        gateway.pass(Duration.ofSeconds(2));
+        assertThat(persistent.received()).containsExactly("SUBACK 1 [1]");
+        assertThat(persistent.isOpen()).isFalse();
+
+        TestClient again = gateway.open();
+        again.send(connect("MQTT", 4, 0, 0, text("persistent")));
+
+        assertThat(again.received()).containsExactly("CONNACK 0 present", "PUBLISH q0 retain a m");
     }
 
     @Test
