@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
@@ -167,6 +168,23 @@ final class PublisherOrderTest {
                                 .toList());
                 assertThat(gateway.meters.count("mqtt_store_references")).isEqualTo(2);
             }
+        }
+    }
+
+    @Test
+    void dropsAMessageOfQos0ThatTheNextConnectionOvertakesWhileItWaits() throws Exception {
+        AtomicBoolean isOvertaken = new AtomicBoolean();
+        PublishHistory history = new PublishHistory(isOvertaken::get);
+        try (Subscriber all = a.subscribe(parent + "/#")) {
+            List<CompletionStage<Void>> waiting = burst(() -> {
+                CompletionStage<Void> late = a.server.store().append(message(1, Qos.AT_MOST_ONCE), history);
+                isOvertaken.set(true);
+                return List.of(late);
+            });
+
+            assertThatThrownBy(() -> done(waiting.get(0))).hasMessageContaining("another gateway may store");
+            done(publish(2));
+            awaitPayloads(all, List.of("0", "2"));
         }
     }
 

@@ -411,6 +411,10 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
             overflowCopies.increment();
             sends.add(senders.prepareCopy(message, portion, deduplication));
         }
+        if (history != null && original.isAtMostOnce) {
+            // It can wait for its broker while the lease ends. The client's next gateway then stores later messages.
+            original.permit = () -> !history.isWithdrawn(message);
+        }
         if (settings.isDispatchTopic(parent)) { // the service has its acknowledgement already
             sends.forEach(send -> send.outgoing().allowWithoutSlave());
         }

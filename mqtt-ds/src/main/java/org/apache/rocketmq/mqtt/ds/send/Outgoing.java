@@ -110,7 +110,9 @@ final class Outgoing {
     final byte[] body;
     final CompletableFuture<Stored> stored = new CompletableFuture<>();
     final @Nullable String key;
-    final BooleanSupplier permit; // whether this gateway may still store the message, if no broker has it
+    /** Whether this gateway may still store the message, if no broker has it. Set before the sender owns the message. */
+    BooleanSupplier permit;
+
     final boolean isAtMostOnce; // dropped rather than stored twice: QoS 0 without a key to search for
     private final Host host;
     private final long createdNanos;

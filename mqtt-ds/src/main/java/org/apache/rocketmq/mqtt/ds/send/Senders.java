@@ -76,7 +76,11 @@ record Senders(
      */
     Send prepareCopyOfBurst(Publication publication, @Nullable Once deduplication) {
         List<QueueName> queues = publication.original().queues();
-        return prepareCopy(publication.message(), queues, formats.queuesInKeyOfCopy(queues), deduplication);
+        Send copy = prepareCopy(publication.message(), queues, formats.queuesInKeyOfCopy(queues), deduplication);
+        if (publication.isAtMostOnce()) {
+            copy.outgoing().permit = publication.original().outgoing().permit;
+        }
+        return copy;
     }
 
     private Send prepareCopy(Message message, List<QueueName> queues, List<QueueName> inKey, @Nullable Once original) {
