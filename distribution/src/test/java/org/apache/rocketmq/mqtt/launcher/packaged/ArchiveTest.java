@@ -107,7 +107,7 @@ final class ArchiveTest {
         }
     }
 
-    /** A native library names each version of glibc whose symbols it needs. docs/start/installation.md has the limits. */
+    /** A native library names each version of glibc that it needs. docs/start/installation.md has the limits. */
     @Test
     void nativeLibrariesNeedNoNewerGlibc() throws IOException {
         Map<String, Integer> needed = new TreeMap<>();

@@ -56,7 +56,7 @@ final class BrokerDiagnosis {
         return problems;
     }
 
-    /** For a broker whose log has little or no room. */
+    /** For a broker with little or no room in its log. */
     static BrokerProblem ofLog(Broker broker) {
         Room room = broker.logRoom();
         Cause cause = room == Room.NONE ? Cause.LOG_TOO_LONG : Cause.LOG_NEARS_LIMIT;

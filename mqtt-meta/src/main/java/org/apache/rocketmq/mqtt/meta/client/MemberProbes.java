@@ -27,7 +27,7 @@ final class MemberProbes {
     /** The connections to one member. */
     interface Target {
 
-        /** Sends an encoded probe on each connection whose last probe has ended. */
+        /** Sends an encoded probe on each connection that has none under way. */
         void probe(byte[] request);
 
         /** Counts the answers to all requests, because a probe can wait behind others. */

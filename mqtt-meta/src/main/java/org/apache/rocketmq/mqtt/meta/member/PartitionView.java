@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * What one member knows about the health of all members at one moment.
  *
  * @param reports by address, of this member and of the voters that answer it
- * @param heardGateways those whose probes arrive at this member
+ * @param heardGateways the senders of the probes that arrive at this member
  */
 record PartitionView(String self, int voters, Map<String, MemberReport> reports, Set<String> heardGateways) {
 

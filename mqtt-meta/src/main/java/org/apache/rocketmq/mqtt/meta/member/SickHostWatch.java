@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the members whose hosts work only in part, and lets another member lead if it would do better than this one.
+ * Finds the members on hosts that work only in part, and lets another member lead if it would do better than this one.
  * Raft does neither: its heartbeats need no disk, and only connections that the leader opens.
  *
  * <p>Owns the thread {@code mqtt-meta-watch}, which never waits for the disk, {@code mqtt-meta-scratch}, which does,

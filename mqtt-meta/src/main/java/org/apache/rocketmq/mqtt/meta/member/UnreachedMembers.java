@@ -21,7 +21,7 @@ final class UnreachedMembers {
 
     private record Finding(List<String> from, int checks) {}
 
-    /** @param heardMembers those whose probes arrive at this member */
+    /** @param heardMembers the senders of the probes that arrive at this member */
     void check(PartitionView view, Set<String> heardMembers) {
         Set<String> running = new HashSet<>(heardMembers);
         running.addAll(view.reports().keySet());

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stories of clusters whose numbers have an {@link Age}. Times are in milliseconds. */
+/** Stories of clusters that have an {@link Age}. Times are in milliseconds. */
 final class OldClusterTest {
 
     @Test

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 /** Which masters this gateway reaches. Any thread; never blocks. */
 public interface BrokerProbe {
 
-    /** The names of the brokers whose master has stopped answering this gateway, sorted. */
+    /** The names of the brokers with a master that has stopped answering this gateway, sorted. */
     List<String> unreached();
 
     /** The addresses of the other masters, by the names of their brokers. */
