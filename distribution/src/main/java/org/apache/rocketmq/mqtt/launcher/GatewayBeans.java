@@ -34,7 +34,9 @@ import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.ClientEventListeners;
+import org.apache.rocketmq.mqtt.common.internal.stepback.LeaseWatch;
 import org.apache.rocketmq.mqtt.common.internal.stepback.StepBack;
+import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -649,9 +651,27 @@ class GatewayBeans {
                 .orElse(null);
     }
 
+    /** Null if this is the only gateway. */
+    @Bean(destroyMethod = "close")
+    @Nullable
+    LeaseWatch leaseWatch(
+            Settings settings, Metadata metadata, Storage storage, Gateways gateways, ThreadScheduler scheduler) {
+        RouteCopy routes = RouteCopy.of(metadata.routes());
+        return routes == null
+                ? null
+                : new LeaseWatch(
+                        scheduler,
+                        gateways.nodes(),
+                        gateways.peers(),
+                        routes,
+                        storage.leaseNotices().orElse(null),
+                        settings.metadata().own().timing().nodeLease(),
+                        metadata::startNewRun);
+    }
+
     /** Created last, because other gateways send requests at once. The monitoring pages exist before and after it. */
     @Bean(destroyMethod = "close")
-    @DependsOn({"adminServer", "passwdRelay"})
+    @DependsOn({"adminServer", "passwdRelay", "leaseWatch"})
     MqttServer mqttServer(
             Settings settings,
             Ports ports,

@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.BrokerProbe;
+import org.apache.rocketmq.mqtt.common.internal.port.LeaseNotices;
 import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.port.TopicAdmission;
 import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
@@ -91,6 +92,7 @@ import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.mqtt.ds.layout.LayoutAgreement;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
+import org.apache.rocketmq.mqtt.ds.peer.FeedLeaseNotices;
 import org.apache.rocketmq.mqtt.ds.peer.NoticeProtocol;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
@@ -681,6 +683,11 @@ public final class DataServer implements AutoCloseable {
     /** For the launcher. */
     public BrokerProbe probe() {
         return new MasterProbe(cluster);
+    }
+
+    /** For the launcher. */
+    public LeaseNotices leaseNotices() {
+        return new FeedLeaseNotices(cluster, earlierGateways, this::storeNotices, arrivals, subscribedQueues);
     }
 
     /** See {@code OpenTopics.problems}. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.port.LeaseNotices;
 import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
 import org.apache.rocketmq.mqtt.common.internal.port.TopicAdmission;
@@ -115,6 +116,11 @@ public final class RocketMqStorage implements Storage {
                 figures,
                 parts.scheduler(),
                 parts.meters());
+    }
+
+    @Override
+    public Optional<LeaseNotices> leaseNotices() {
+        return Optional.of(data.leaseNotices());
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.port.LeaseNotices;
 import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
 import org.apache.rocketmq.mqtt.common.internal.port.TopicAdmission;
@@ -61,6 +62,11 @@ public interface Storage extends AutoCloseable {
     EventPublisher openEvents(FigureSource figures);
 
     StorageHealth health();
+
+    /** Only RocketMQ carries them. */
+    default Optional<LeaseNotices> leaseNotices() {
+        return Optional.empty();
+    }
 
     @Override
     void close();

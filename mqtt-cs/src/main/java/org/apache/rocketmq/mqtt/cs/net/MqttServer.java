@@ -65,7 +65,6 @@ import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 import org.apache.rocketmq.mqtt.cs.link.LinkedFronts;
 import org.apache.rocketmq.mqtt.cs.session.Arrival;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
-import org.apache.rocketmq.mqtt.cs.session.LeaseWatch;
 import org.apache.rocketmq.mqtt.cs.session.LocalClients;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
 import org.apache.rocketmq.mqtt.cs.session.SubscriptionEditor;
@@ -170,7 +169,6 @@ public final class MqttServer implements AutoCloseable {
         });
         tick(acceptor.next());
         node.overload().start(acceptor.next(), loops.keySet());
-        LeaseWatch.start(node.ports(), node.registry(), acceptor.next());
         node.wills().listen(loops.keySet().iterator().next());
         LOG.debug("MQTT on {} io={} loops={}", addresses(), network, settings.eventLoops());
     }

@@ -140,9 +140,8 @@ final class ProgressCheck {
                     if (!why.isRemoteRefusal()) {
                         throw why;
                     }
-                    return Optional
-                            .empty(); // the broker wants to be told the topic, or this is the filler at the end of a
-                    // file
+                    // The broker wants to be told the topic, or this is the filler at the end of a file.
+                    return Optional.empty();
                 })
                 .thenCompose(message -> message.map(use).orElseGet(() -> CompletableFuture.completedStage(UNKNOWN)));
     }

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
@@ -87,6 +88,8 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     /** With the names of their feeds. */
     private volatile Map<String, String> livingPeers = Map.of();
 
+    private volatile LongConsumer onEndedRun = run -> {};
+
     /** @param takesMessages whether subscribers get the messages that other gateways send, before they are read */
     public ArrivalExchange(
             Nodes nodes,
@@ -134,6 +137,11 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
             }
         });
         nodes.listen(this::onNodes);
+    }
+
+    /** See {@link FeedLeaseNotices#listen}. */
+    void onEndedRun(LongConsumer listener) {
+        onEndedRun = listener;
     }
 
     private void onNodes() {
@@ -349,7 +357,10 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         }
         for (ArrivalNotice notice : decoded.notices()) {
             Broker broker = cluster.broker(notice.broker());
-            if (notice.queue().equals(ArrivalNotice.SOME_DROPPED)) {
+            Long endedRun = notice.endedRun();
+            if (endedRun != null) {
+                onEndedRun.accept(endedRun);
+            } else if (notice.queue().equals(ArrivalNotice.SOME_DROPPED)) {
                 sweep.checkAll();
             } else if (notice.queue().equals(ArrivalNotice.SOME_FORGOTTEN)) {
                 sweep.checkNewSubscriptions();

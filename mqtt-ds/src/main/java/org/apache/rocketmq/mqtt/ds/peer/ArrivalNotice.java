@@ -35,6 +35,9 @@ public record ArrivalNotice(
     /** The sender is about to store a message for the gateway without naming its feed. */
     static final QueueName FEED_LEFT_OUT = new QueueName("~unfed");
 
+    /** Followed by a run of the receiver whose lease has ended. An earlier release would take a position for one of the log. */
+    private static final String RUN_ENDED = "~ended";
+
     ArrivalNotice(QueueName queue, String broker, long position, @Nullable Message message) {
         this(queue, broker, position, message, Part.WHOLE, false, null);
     }
@@ -46,6 +49,18 @@ public record ArrivalNotice(
     /** A notice with one of the names above. */
     static ArrivalNotice signal(QueueName name, String broker) {
         return new ArrivalNotice(name, broker, ArrivalListener.UNKNOWN);
+    }
+
+    static ArrivalNotice ofEndedRun(long run, String broker) {
+        return signal(new QueueName(RUN_ENDED + run), broker);
+    }
+
+    /** Null unless this is a notice of {@link #ofEndedRun}. */
+    @Nullable
+    Long endedRun() {
+        String name = queue.value();
+        String run = name.startsWith(RUN_ENDED) ? name.substring(RUN_ENDED.length()) : "";
+        return !run.isEmpty() && run.matches("[0-9]{1,18}") ? Long.valueOf(run) : null;
     }
 
     ArrivalNotice withoutMessage() {

@@ -531,6 +531,11 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
         feeds.onNotices(receiver);
     }
 
+    /** Reads the feed at a broker from now on, also without a subscriber. */
+    public void readFeedAt(Broker broker) {
+        feeds.at(broker);
+    }
+
     /** @param listener runs when a broker has deleted entries of a feed that were not read */
     void onGapInFeed(Runnable listener) {
         feeds.onGap(listener);

@@ -398,7 +398,9 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
             portions.add(0, List.of()); // backend services read the original, subscribers the copies
         }
         List<Publication.Send> sends = new ArrayList<>(portions.size());
-        sends.add(senders.prepare(keyOf(parent, message), encoded, portions.get(0), deduplication));
+        // QoS 0 can wait for its broker while the lease ends. The client's next gateway then stores later messages.
+        BooleanSupplier isWanted = history == null ? Outgoing.ALWAYS : () -> !history.isWithdrawn(message);
+        sends.add(senders.prepare(keyOf(parent, message), encoded, portions.get(0), deduplication, isWanted));
         Outgoing original = sends.get(0).outgoing();
         // A key costs readers a pull, so the first copy of a service's message has one only at QoS 2.
         boolean needsKey =
@@ -409,11 +411,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         }
         for (List<QueueName> portion : portions.subList(1, portions.size())) {
             overflowCopies.increment();
-            sends.add(senders.prepareCopy(message, portion, deduplication));
-        }
-        if (history != null && original.isAtMostOnce) {
-            // It can wait for its broker while the lease ends. The client's next gateway then stores later messages.
-            original.permit = () -> !history.isWithdrawn(message);
+            sends.add(senders.prepareCopy(message, portion, deduplication, isWanted));
         }
         if (settings.isDispatchTopic(parent)) { // the service has its acknowledgement already
             sends.forEach(send -> send.outgoing().allowWithoutSlave());

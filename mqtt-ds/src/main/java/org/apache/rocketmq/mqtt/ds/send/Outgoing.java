@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /** One RocketMQ message that waits for a broker. {@code stored} completes with its position. */
 final class Outgoing {
 
+    /** The permit of a message that no connection can withdraw. */
+    static final BooleanSupplier ALWAYS = () -> true;
+
     /** A client's next gateway waits longer for this one, even if its lease has ended. */
     private static final long NEW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -110,8 +113,8 @@ final class Outgoing {
     final byte[] body;
     final CompletableFuture<Stored> stored = new CompletableFuture<>();
     final @Nullable String key;
-    /** Whether this gateway may still store the message, if no broker has it. Set before the sender owns the message. */
-    BooleanSupplier permit;
+    /** Whether this gateway may still store the message, if no broker has it. */
+    final BooleanSupplier permit;
 
     final boolean isAtMostOnce; // dropped rather than stored twice: QoS 0 without a key to search for
     private final Host host;
@@ -152,12 +155,16 @@ final class Outgoing {
 
     private @Nullable Stored storedEarly;
 
-    /** @param now on the clock of {@link PauseDetector}; {@code deadlineNanos} is that of {@link Host#nanos} */
+    /**
+     * @param isWanted the permit of a message of QoS 0; {@code deduplication} has its own
+     * @param now on the clock of {@link PauseDetector}; {@code deadlineNanos} is that of {@link Host#nanos}
+     */
     Outgoing(
             Map<String, String> properties,
             byte[] body,
             @Nullable Once deduplication,
             boolean atMostOnce,
+            BooleanSupplier isWanted,
             long now,
             long deadlineNanos,
             Host host) {
@@ -168,7 +175,7 @@ final class Outgoing {
         this.identity = Identity.of(properties.getOrDefault(MessageProperties.UNIQUE_KEY, ""), null);
         this.key = deduplication == null ? null : deduplication.key();
         this.mayBeStored = deduplication != null && deduplication.mayBeStored();
-        this.permit = deduplication == null ? () -> true : deduplication.permit();
+        this.permit = deduplication != null ? deduplication.permit() : atMostOnce ? isWanted : ALWAYS;
         this.isAtMostOnce = atMostOnce && key == null;
         this.notStoredAt = now;
         this.deadlineNanos = deadlineNanos;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -54,11 +55,21 @@ record Senders(
 
     /** Prepares a message for some light queues. Its time to be stored begins now. */
     Send prepare(SenderKey sender, MessageCodec.Encoded encoded, List<QueueName> queues, @Nullable Once deduplication) {
+        return prepare(sender, encoded, queues, deduplication, Outgoing.ALWAYS);
+    }
+
+    /** @param isWanted is asked before a message of QoS 0 is sent */
+    Send prepare(
+            SenderKey sender,
+            MessageCodec.Encoded encoded,
+            List<QueueName> queues,
+            @Nullable Once deduplication,
+            BooleanSupplier isWanted) {
         if (!queues.isEmpty()) {
             encoded.properties().put(MessageProperties.DISPATCH_LIST, DispatchLists.join(queues));
         }
         Once hashed = deduplication == null ? null : deduplication.withKey(encoded.assignKey(deduplication.key()));
-        Outgoing outgoing = outgoing(encoded, hashed).in(queues);
+        Outgoing outgoing = outgoing(encoded, hashed, isWanted).in(queues);
         if (sender.use().choosesQueue()) {
             outgoing.keep(sender);
         }
@@ -66,8 +77,8 @@ record Senders(
     }
 
     /** A copy of a message that only the given light queues contain. */
-    Send prepareCopy(Message message, List<QueueName> queues, @Nullable Once deduplication) {
-        return prepareCopy(message, queues, queues, deduplication);
+    Send prepareCopy(Message message, List<QueueName> queues, @Nullable Once deduplication, BooleanSupplier isWanted) {
+        return prepareCopy(message, queues, queues, deduplication, isWanted);
     }
 
     /**
@@ -76,16 +87,22 @@ record Senders(
      */
     Send prepareCopyOfBurst(Publication publication, @Nullable Once deduplication) {
         List<QueueName> queues = publication.original().queues();
-        Send copy = prepareCopy(publication.message(), queues, formats.queuesInKeyOfCopy(queues), deduplication);
-        if (publication.isAtMostOnce()) {
-            copy.outgoing().permit = publication.original().outgoing().permit;
-        }
-        return copy;
+        return prepareCopy(
+                publication.message(),
+                queues,
+                formats.queuesInKeyOfCopy(queues),
+                deduplication,
+                publication.original().outgoing().permit);
     }
 
-    private Send prepareCopy(Message message, List<QueueName> queues, List<QueueName> inKey, @Nullable Once original) {
+    private Send prepareCopy(
+            Message message,
+            List<QueueName> queues,
+            List<QueueName> inKey,
+            @Nullable Once original,
+            BooleanSupplier isWanted) {
         Once once = original == null ? null : original.withKey(DispatchLists.keyOfCopy(original.key(), inKey));
-        return prepare(senderOfCopies(message), encode(message), queues, once);
+        return prepare(senderOfCopies(message), encode(message), queues, once, isWanted);
     }
 
     private SenderKey senderOfCopies(Message message) {
@@ -94,11 +111,16 @@ record Senders(
 
     /** @param deduplication has the unique key of the message */
     Outgoing outgoing(MessageCodec.Encoded encoded, @Nullable Once deduplication) {
+        return outgoing(encoded, deduplication, Outgoing.ALWAYS);
+    }
+
+    private Outgoing outgoing(MessageCodec.Encoded encoded, @Nullable Once deduplication, BooleanSupplier isWanted) {
         return new Outgoing(
                 encoded.properties(),
                 encoded.body().bytes(),
                 deduplication,
                 encoded.isAtMostOnce(),
+                isWanted,
                 context.pauses().now(),
                 cluster.host().nanos() + settings.storeTimeout().toNanos(),
                 cluster.host());

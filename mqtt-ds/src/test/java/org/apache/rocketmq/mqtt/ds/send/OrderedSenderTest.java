@@ -105,7 +105,15 @@ final class OrderedSenderTest {
     }
 
     private static Outgoing message(long inNanos, boolean atMostOnce) {
-        return new Outgoing(Map.of(), new byte[0], null, atMostOnce, 0, System.nanoTime() + inNanos, Host.system());
+        return new Outgoing(
+                Map.of(),
+                new byte[0],
+                null,
+                atMostOnce,
+                Outgoing.ALWAYS,
+                0,
+                System.nanoTime() + inNanos,
+                Host.system());
     }
 
     private SendContext context() {

@@ -28,7 +28,15 @@ final class OutgoingTest {
     private final InMemoryCluster.Member nodes = new InMemoryCluster().join("here");
 
     private Outgoing pending(@Nullable Once deduplication) {
-        return new Outgoing(Map.of(), new byte[0], deduplication, false, pauses.now(), Long.MAX_VALUE, Host.system());
+        return new Outgoing(
+                Map.of(),
+                new byte[0],
+                deduplication,
+                false,
+                Outgoing.ALWAYS,
+                pauses.now(),
+                Long.MAX_VALUE,
+                Host.system());
     }
 
     private static Once deduplication(boolean again) {
@@ -123,13 +131,13 @@ final class OutgoingTest {
     private Outgoing forSubscribers() {
         Map<String, String> properties =
                 new HashMap<>(Map.of(MessageProperties.UNIQUE_KEY, "own", MessageProperties.DISPATCH_LIST, "%LMQ%a"));
-        return new Outgoing(properties, new byte[0], null, false, 0, 0, Host.system());
+        return new Outgoing(properties, new byte[0], null, false, Outgoing.ALWAYS, 0, 0, Host.system());
     }
 
     @Test
     void countsPropertiesAsMemory() {
         Map<String, String> properties = Map.of("mqttUserProperties", "x".repeat(10_000));
-        Outgoing message = new Outgoing(properties, new byte[1_000], null, false, 0, 0, Host.system());
+        Outgoing message = new Outgoing(properties, new byte[1_000], null, false, Outgoing.ALWAYS, 0, 0, Host.system());
         assertThat(message.weight()).isGreaterThan(11_000);
     }
 }

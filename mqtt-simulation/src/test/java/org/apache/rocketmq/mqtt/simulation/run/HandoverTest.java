@@ -215,6 +215,27 @@ final class HandoverTest {
         assertThat(outcome.counts().keySet()).noneMatch(key -> key.startsWith("delivery-late excused"));
     }
 
+    /** The reader gets the message in time only if its gateway has closed it, so that it has subscribed elsewhere. */
+    @ParameterizedTest
+    @CsvSource({"false, 15", "true, 24"})
+    void aGatewayThatReachesNoOtherClosesItsClients(boolean lacksBroker, int bySecond) {
+        List<Target> others = new ArrayList<>(List.of(Target.MEMBERS, Target.gateway(1), Target.gateway(2)));
+        if (lacksBroker) {
+            others.add(Target.master(0));
+        }
+
+        Outcome outcome = run(
+                Profile.of("reader", Profile.Protocol.MQTT5, 0, 0),
+                new NetworkFault(
+                        FAULT_AT, Target.gateway(0), others, NetworkFault.How.PARTITION, Duration.ofMinutes(1)),
+                new ClientStep(FAULT_AT.plusSeconds(bySecond), new Action.Publish(WRITER, Content.of("a/x", 1))));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts().keySet())
+                .filteredOn(key -> key.contains("excused"))
+                .containsExactly("connection-lost excused: LEASE_LOST");
+    }
+
     @Test
     void aCleanSessionGetsNoGapBeforeItsGatewayLearnsOfTheEndOfItsLease() {
         Action publish = new Action.Publish(WRITER, Content.of("a/x", 1));
@@ -246,8 +267,9 @@ final class HandoverTest {
                 new ClientStep(Plans.BEGIN, new Action.Publish(writer, Content.of("a/x", 1))),
                 new NetworkFault(
                         FAULT_AT, Target.gateway(0), others, NetworkFault.How.PARTITION, Duration.ofSeconds(16)),
-                new ClientStep(FAULT_AT.plusSeconds(12), new Action.Subscribe(reader, "a/+", 1, List.of())),
-                new ClientStep(FAULT_AT.plusSeconds(13), new Action.Publish(writer, Content.of("a/x", 1))));
+                // The SUBACK waits for the end of the lease, and the gateway learns of that a second later.
+                new ClientStep(LEASE_ENDS.minusSeconds(2), new Action.Subscribe(reader, "a/+", 1, List.of())),
+                new ClientStep(LEASE_ENDS.plusMillis(800), new Action.Publish(writer, Content.of("a/x", 1))));
 
         Outcome outcome = Run.of(new Plan<>(1, variant, steps));
 

@@ -391,7 +391,7 @@ public final class NodeLease implements AutoCloseable {
             isJoining = true;
             nextRun();
         }
-        LOG.info("this node ends its lease, so that others take over its groups and wills node={}", node);
+        LOG.info("this node gives up its lease and joins again, so others have its groups and wills node={}", node);
         Arrays.stream(partitions).forEach(partition -> leave(partition, run));
         lost.run();
         joinAgain();

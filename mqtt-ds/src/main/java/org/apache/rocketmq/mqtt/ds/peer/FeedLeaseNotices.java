@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.peer;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.internal.port.LeaseNotices;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.read.SubscribedQueues;
+
+/** Stores the end of a gateway's lease as a notice in its feeds. No state; any thread. */
+public record FeedLeaseNotices(
+        Cluster cluster, NoticeProtocol protocol, NoticeStore store, ArrivalExchange arrivals, SubscribedQueues own)
+        implements LeaseNotices {
+
+    /** The gateway may reach only some of the brokers. */
+    @Override
+    public CompletionStage<Void> send(String node, long run) {
+        Collection<Broker> masters = cluster.masters();
+        if (masters.isEmpty()) {
+            return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "no broker takes messages"));
+        }
+        return Stages.all(masters.stream()
+                .map(broker -> store.store(
+                        node,
+                        broker.name(),
+                        protocol.toStored(
+                                new MessageNotices(0, List.of(ArrivalNotice.ofEndedRun(run, broker.name()))))))
+                .toList());
+    }
+
+    @Override
+    public void listen(LongConsumer onEnded) {
+        arrivals.onEndedRun(onEnded);
+    }
+
+    @Override
+    public void startReading() {
+        cluster.answering().forEach(own::readFeedAt);
+    }
+
+    @Override
+    public boolean canArrive() {
+        return !cluster.answering().isEmpty();
+    }
+}
