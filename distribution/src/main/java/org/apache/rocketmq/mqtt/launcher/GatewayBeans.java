@@ -655,7 +655,12 @@ class GatewayBeans {
     @Bean(destroyMethod = "close")
     @Nullable
     LeaseWatch leaseWatch(
-            Settings settings, Metadata metadata, Storage storage, Gateways gateways, ThreadScheduler scheduler) {
+            Settings settings,
+            GatewayState stage,
+            Metadata metadata,
+            Storage storage,
+            Gateways gateways,
+            ThreadScheduler scheduler) {
         RouteCopy routes = RouteCopy.of(metadata.routes());
         return routes == null
                 ? null
@@ -666,7 +671,7 @@ class GatewayBeans {
                         routes,
                         storage.leaseNotices().orElse(null),
                         settings.metadata().own().timing().nodeLease(),
-                        metadata::startNewRun);
+                        new GatewayWork(stage, metadata, settings.connect().drainPerSecond()));
     }
 
     /** Created last, because other gateways send requests at once. The monitoring pages exist before and after it. */

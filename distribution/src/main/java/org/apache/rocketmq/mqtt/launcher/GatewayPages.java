@@ -33,7 +33,7 @@ record GatewayPages(
     /** Also names the problems of the metadata, and those of brokers unless there is a more important reason. */
     Readiness readiness() {
         Readiness own = ownReadiness();
-        List<String> ofMetadata = metadata.problems();
+        List<String> ofMetadata = metadataProblems();
         String problems = Stream.of(
                         storage.problems().stream().map(BrokerProblem::text),
                         storage.findings().stream()
@@ -43,6 +43,11 @@ record GatewayPages(
                 .flatMap(texts -> texts)
                 .collect(Collectors.joining("; "));
         return own.ready() ? storage.readiness().naming(problems) : own.naming(String.join("; ", ofMetadata));
+    }
+
+    /** A gateway that is cut off would advise to start members that run. */
+    private List<String> metadataProblems() {
+        return stage.cutOff().isPresent() ? List.of() : metadata.problems();
     }
 
     /** The same without the problems. */
@@ -62,7 +67,8 @@ record GatewayPages(
     private Readiness ownReadiness() {
         return stage.isStarting()
                 ? Readiness.notYet("starting")
-                : stage.steppedBack()
+                : stage.cutOff()
+                        .or(stage::steppedBack)
                         .filter(reason -> !stage.isDraining())
                         .map(Readiness::notYet)
                         .orElseGet(
@@ -83,7 +89,7 @@ record GatewayPages(
         if (!stage.amqpUrls().isEmpty()) {
             lines.add("amqp " + String.join(" ", stage.amqpUrls()));
         }
-        metadata.problems().forEach(text -> lines.add("ERROR " + text));
+        metadataProblems().forEach(text -> lines.add("ERROR " + text));
         lines.addAll(storage.details());
         lines.addAll(stage.groups());
         return new StatusPage(metadata.nodes().self(), readiness(), lines, known.cluster(), peers::isLinked).text();

@@ -3,12 +3,15 @@ package org.apache.rocketmq.mqtt.launcher;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.stepback.LeaseWatch;
 import org.apache.rocketmq.mqtt.common.internal.stepback.StepBack;
 import org.apache.rocketmq.mqtt.launcher.reports.GatewayState;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
+import org.jspecify.annotations.Nullable;
 
-/** What a gateway gives up when it steps back. */
-record GatewayWork(GatewayState stage, Metadata metadata, int drainPerSecond) implements StepBack.Work {
+/** What a gateway gives up when it steps back or is cut off. */
+record GatewayWork(GatewayState stage, Metadata metadata, int drainPerSecond)
+        implements StepBack.Work, LeaseWatch.Work {
 
     /** For the last acknowledgements and the writes of the sessions. */
     private static final Duration LAST_WRITES = Duration.ofSeconds(3);
@@ -54,6 +57,11 @@ record GatewayWork(GatewayState stage, Metadata metadata, int drainPerSecond) im
     @Override
     public void admitClients() {
         stage.stepBack(null);
+    }
+
+    @Override
+    public void cutOff(@Nullable String reason) {
+        stage.cutOff(reason);
     }
 
     @Override

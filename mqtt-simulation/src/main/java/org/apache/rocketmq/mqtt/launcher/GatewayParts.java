@@ -155,7 +155,7 @@ public final class GatewayParts {
                     new MetadataQueries(metadata::counts, metadata::cluster, host));
             stepBack = own(Objects.requireNonNull(
                     beans.stepBack(settings, stage, metadata, storage, gateways, scheduler, meters, host)));
-            Optional.ofNullable(beans.leaseWatch(settings, metadata, storage, gateways, scheduler))
+            Optional.ofNullable(beans.leaseWatch(settings, stage, metadata, storage, gateways, scheduler))
                     .ifPresent(this::own);
             MqttServer server = own(beans.mqttServer(
                     settings,

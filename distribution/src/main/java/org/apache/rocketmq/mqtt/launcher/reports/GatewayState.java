@@ -26,6 +26,7 @@ public final class GatewayState {
     private volatile boolean started;
     private volatile boolean draining;
     private volatile @Nullable String steppedBack;
+    private volatile @Nullable String cutOff;
     private volatile IntSupplier room = () -> 0;
 
     private record Urls(List<String> mqtt, List<String> amqp) {}
@@ -144,6 +145,18 @@ public final class GatewayState {
         change(() -> steppedBack = reason);
     }
 
+    /** Like {@link #stepBack}, for a gateway that has lost its lease. Ignored during the start, when it has no clients. */
+    public void cutOff(@Nullable String reason) {
+        if (served != null) {
+            change(() -> cutOff = reason);
+        }
+    }
+
+    /** Why the gateway knows that the metadata is not to blame for its silence; empty if it does not. */
+    public Optional<String> cutOff() {
+        return Optional.ofNullable(cutOff);
+    }
+
     private synchronized void change(Runnable change) {
         ConnectedClients connected = clients();
         boolean hadBegun = sendsClientsAway();
@@ -154,7 +167,7 @@ public final class GatewayState {
     }
 
     public boolean sendsClientsAway() {
-        return draining || steppedBack != null;
+        return draining || steppedBack != null || cutOff != null;
     }
 
     /** Why the gateway sends its clients away by itself; empty if it does not. */

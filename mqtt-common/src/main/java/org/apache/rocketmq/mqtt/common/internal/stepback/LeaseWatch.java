@@ -22,13 +22,27 @@ public final class LeaseWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaseWatch.class);
     private static final long CHECK_MILLIS = 250;
+    private static final String LEASE_ENDED =
+            "cut off: other gateways reach the metadata, and report that its lease has ended. Check the network of this host";
+    private static final String ALONE =
+            "cut off: it reaches no metadata, no broker and no other gateway. Check the network of this host";
+
+    /** What a gateway does when it is cut off. The methods do not block. */
+    public interface Work {
+
+        /** Closes all clients, gives up the lease, and joins again when the metadata answers. */
+        void startNewRun();
+
+        /** Refuses clients at once, which would otherwise wait for their claims in vain. A null reason ends that. */
+        void cutOff(@Nullable String reason);
+    }
 
     private final Scheduler scheduler;
     private final Nodes nodes;
     private final Peers peers;
     private final RouteCopy routes;
     private final @Nullable LeaseNotices notices;
-    private final Runnable startNewRun;
+    private final Work work;
 
     /** Checks are counted, and not the time, so that a pause of the process does not count as being alone. */
     private final long mostChecksAlone;
@@ -39,13 +53,13 @@ public final class LeaseWatch implements AutoCloseable {
     private long checksAlone;
     private long reportedRun = RouteCopy.NO_RUN;
     private long endedRun = RouteCopy.NO_RUN;
+    private boolean isCutOff;
     private volatile boolean isClosed;
 
     /**
      * Also makes this gateway a witness for the others.
      *
      * @param notices null if the messages are not in RocketMQ
-     * @param startNewRun closes all clients, gives up the lease, and joins again when the metadata answers
      */
     public LeaseWatch(
             Scheduler scheduler,
@@ -54,13 +68,13 @@ public final class LeaseWatch implements AutoCloseable {
             RouteCopy routes,
             @Nullable LeaseNotices notices,
             Duration lease,
-            Runnable startNewRun) {
+            Work work) {
         this.scheduler = scheduler;
         this.nodes = nodes;
         this.peers = peers;
         this.routes = routes;
         this.notices = notices;
-        this.startNewRun = startNewRun;
+        this.work = work;
         this.mostChecksAlone = lease.toMillis() / CHECK_MILLIS;
         this.witness = new LeaseWitness(scheduler, nodes, peers, routes, notices);
         if (notices != null) {
@@ -70,6 +84,10 @@ public final class LeaseWatch implements AutoCloseable {
     }
 
     private void check() {
+        if (isCutOff && nodes.isLeaseSure()) {
+            isCutOff = false;
+            work.cutOff(null);
+        }
         long run = routes.run();
         if (!isInDoubt(run)) {
             checksAlone = 0;
@@ -87,10 +105,10 @@ public final class LeaseWatch implements AutoCloseable {
         notices.startReading();
         checksAlone = linked.isEmpty() && !notices.canArrive() ? checksAlone + 1 : 0;
         if (reportedRun == run) {
-            end(run, "another gateway reports through RocketMQ that the lease of this gateway has ended");
+            end(run, LEASE_ENDED);
         } else if (checksAlone > mostChecksAlone) {
             // No report can arrive, but without a broker the clients lose nothing that works.
-            end(run, "this gateway reaches neither the metadata, nor a broker, nor another gateway");
+            end(run, ALONE);
         }
     }
 
@@ -104,9 +122,7 @@ public final class LeaseWatch implements AutoCloseable {
                 .ask(peers, node, run)
                 .thenAccept(hasEnded -> {
                     if (hasEnded) {
-                        scheduler.after(
-                                0,
-                                () -> end(run, "peer=" + node + " reports that the lease of this gateway has ended"));
+                        scheduler.after(0, () -> end(run, LEASE_ENDED));
                     }
                 });
     }
@@ -114,8 +130,10 @@ public final class LeaseWatch implements AutoCloseable {
     private void end(long run, String reason) {
         if (isInDoubt(run)) {
             endedRun = run;
-            LOG.warn("{}, its clients are closed", reason);
-            startNewRun.run();
+            isCutOff = true;
+            LOG.warn("this gateway closes its clients, and returns by itself. It is {}", reason);
+            work.startNewRun();
+            work.cutOff(reason);
         }
     }
 

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class LeaseWatchTest {
@@ -52,6 +53,11 @@ final class LeaseWatchTest {
         pass(60);
         assertThat(d.newRuns).isOne();
         assertThat(senders).containsExactly("a", "b");
+        assertThat(d.cutOff).contains("its lease has ended");
+
+        d.member.leaseIsSure(true);
+        pass(1);
+        assertThat(d.cutOff).isNull();
     }
 
     @Test
@@ -137,7 +143,7 @@ final class LeaseWatchTest {
         host.pass(Duration.ofSeconds(seconds));
     }
 
-    private final class Gateway implements LeaseNotices, Scheduler {
+    private final class Gateway implements LeaseNotices, LeaseWatch.Work, Scheduler {
         final InMemoryCluster.Member member;
         final long run;
         final List<Long> feed = new ArrayList<>();
@@ -145,11 +151,14 @@ final class LeaseWatchTest {
         boolean reachesBroker = true;
         int newRuns;
 
+        @Nullable
+        String cutOff;
+
         Gateway(String name) {
             member = cluster.join(name);
             run = member.find(name).map(Nodes.Node::incarnation).orElseThrow();
             gateways.put(name, this);
-            LeaseWatch unused = new LeaseWatch(this, member, member, routes(), this, LEASE, () -> newRuns++);
+            LeaseWatch unused = new LeaseWatch(this, member, member, routes(), this, LEASE, this);
         }
 
         private RouteCopy routes() {
@@ -163,6 +172,16 @@ final class LeaseWatchTest {
                                     member.find((String) arguments[0]).isEmpty());
                         default -> null;
                     });
+        }
+
+        @Override
+        public void startNewRun() {
+            newRuns++;
+        }
+
+        @Override
+        public void cutOff(@Nullable String reason) {
+            cutOff = reason;
         }
 
         @Override
