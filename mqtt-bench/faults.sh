@@ -9,6 +9,7 @@ usage: mqtt-bench/faults.sh [--keep] [--seed N] [--minutes N] [--gateways N] [--
        mqtt-bench/faults.sh [--keep] stress [--deaf N] [--flood N] [--seconds N] [...]
        mqtt-bench/faults.sh [--keep] cross [--rounds N] [--rate N] [--pairs N] [...]
        mqtt-bench/faults.sh [--keep] front [--parts LIST] [--n N] [--rate N] [...]
+       mqtt-bench/faults.sh [--keep] hosts [--faults LIST] [--seconds N] [--rounds N] [--distribution FOLDER] [...]
 
 Starts gateways, three metadata members, brokers and a name server in a temporary folder. Each process has its own address of
 127.0.0.0/8, which needs Linux. Proxies between the processes cut and slow their links. The faults depend only on the seed.
@@ -22,11 +23,13 @@ RocketMQ opens its ports for replication on all addresses of the host; docs/inte
   stress    subscribers that never read and a flood of messages, without faults
   cross     compare latencies between and within gateways, without faults
   front     heap and latency of a front; restarts and scaling of gateways under 10,000 connections
-  others    see "mqtt-bench/bench.sh faults --help" (or "stress --help", "cross --help", "front --help")
+  hosts     three equal nodes in network namespaces, in place of the above; one host is sick at a time
+  others    see "mqtt-bench/bench.sh faults --help" (or "stress --help", "cross --help", "front --help", "hosts --help")
 
 environment: JAVA_HOME, JAVA_OPTS of the load program
-needs: a JDK (17 or later) and Maven 3.8.7 or later; for full-disk, user namespaces, unshare and nsenter
-exit code: 0 if no message was lost and no promise of MQTT was broken
+needs: a JDK (17 or later) and Maven 3.8.7 or later; for full-disk, user namespaces, unshare and nsenter;
+       for hosts, root or user namespaces, /dev/net/tun, unshare, gcc, ip and nft
+exit code: 0 if no message was lost and no promise of MQTT was broken; for hosts, if also all times were kept
 END
 }
 
@@ -36,7 +39,7 @@ while :; do
     case ${1:-} in
         --help | -h) usage; exit 0 ;;
         --keep) KEEP=yes; shift ;;
-        stress | cross | front) SCENARIO=$1; shift ;;
+        stress | cross | front | hosts) SCENARIO=$1; shift ;;
         *) break ;;
     esac
 done
@@ -44,6 +47,24 @@ done
 HERE=$(CDPATH='' cd -P "$(dirname "$0")" && pwd -P) || exit 1
 # shellcheck source-path=SCRIPTDIR source=common.sh
 . "$HERE/common.sh"
+
+if [ "$SCENARIO" = hosts ]; then
+    "$HERE/hosts/sandbox.sh" --check || exit
+    # In the sandbox, Maven could fetch nothing.
+    case " $* " in
+        *' --distribution '*) ;;
+        *) build_gateway ;;
+    esac
+    BUILT=$("$ROOT/build.sh" bench) || exit 1
+    make_work mqtt-hosts "the history of each fault, and the logs of each host"
+    # JAVA_OPTS has several words.
+    # shellcheck disable=SC2086
+    "$HERE/hosts/sandbox.sh" "$WORK" "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData \
+        -Duser.home="$WORK" ${JAVA_OPTS:-} -cp "$BUILT/classes:$BUILT/lib/*" org.apache.rocketmq.mqtt.bench.Bench \
+        hosts --distribution "$DIST" --work "$WORK" "$@"
+    exit
+fi
+
 build_gateway
 say "checking the archives of classes, with which processes start as fast as for users"
 MQTT_HOME='' MQTT_JAVA_OPTS=-XX:+UseSerialGC MQTT_EMBEDDED_JAVA_OPTS=-XX:+UseSerialGC sh "$DIST/bin/mqtt.sh" archive >/dev/null ||

@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.bench.faults.CrossGatewayTest;
 import org.apache.rocketmq.mqtt.bench.faults.FaultTest;
 import org.apache.rocketmq.mqtt.bench.faults.StressTest;
 import org.apache.rocketmq.mqtt.bench.fleet.MixedFleetTest;
+import org.apache.rocketmq.mqtt.bench.hosts.SickHostTest;
 import org.apache.rocketmq.mqtt.bench.load.AmqpTest;
 import org.apache.rocketmq.mqtt.bench.load.CompareTest;
 import org.apache.rocketmq.mqtt.bench.load.ConnectTest;
@@ -81,6 +82,7 @@ public final class Bench {
         scenarios.put("stress", new StressTest());
         scenarios.put("cross", new CrossGatewayTest());
         scenarios.put("front", new FrontTest());
+        scenarios.put("hosts", new SickHostTest());
         scenarios.put("mixed-fleet", new MixedFleetTest());
         scenarios.put("differences", new DifferencesTest());
         scenarios.put("figures", new FiguresPage());

@@ -90,7 +90,7 @@ public final class RocketMqClients implements AutoCloseable {
 
     /** Returns the queues of a topic, which is made or enlarged if it has fewer than {@code count}. */
     @SuppressWarnings("deprecation") // the alternative to createTopic is in rocketmq-tools, which needs many libraries
-    static List<MessageQueue> createTopic(DefaultMQProducer producer, String cluster, String topic, int count)
+    public static List<MessageQueue> createTopic(DefaultMQProducer producer, String cluster, String topic, int count)
             throws MQClientException {
         if (queues(producer, topic).size() < count) {
             producer.createTopic(cluster, topic, count, Map.of());
