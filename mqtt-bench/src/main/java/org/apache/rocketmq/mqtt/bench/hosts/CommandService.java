@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.hosts;
 
+import java.io.IOException;
 import java.util.Objects;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.mqtt.bench.faults.Wait;
 import org.apache.rocketmq.mqtt.bench.load.Pacer;
 import org.apache.rocketmq.mqtt.bench.load.RocketMqClients;
 import org.apache.rocketmq.remoting.exception.RemotingException;
@@ -35,14 +37,26 @@ final class CommandService implements AutoCloseable {
         return TOPIC + device / Roles.NODES.size() % TOPICS + "/" + device;
     }
 
-    void start() throws MQClientException {
+    void start() throws MQClientException, IOException {
         producer.setNamesrvAddr(Servers.NAME_SERVER);
         producer.setSendMsgTimeout(TIMEOUT_MILLIS);
         producer.setRetryTimesWhenSendFailed(0);
         producer.start();
         for (int i = 0; i < TOPICS; i++) {
-            RocketMqClients.createTopic(producer, "DefaultCluster", TOPIC + i, QUEUES);
+            create(TOPIC + i);
         }
+    }
+
+    /** A broker that has just started may not be known to the name server yet. */
+    private void create(String topic) throws IOException {
+        Wait.until("RocketMQ has the topic " + topic, () -> {
+            try {
+                return !RocketMqClients.createTopic(producer, "DefaultCluster", topic, QUEUES)
+                        .isEmpty();
+            } catch (MQClientException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        });
     }
 
     /** Sends until it is closed. */
