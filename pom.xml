@@ -681,7 +681,7 @@
               The leak detector watches every buffer, but records only where it was created: a record costs a stack trace.
               Key stores in memory would derive a key from their password in 10,000 rounds, for each TLS context.
             -->
-            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false -Dio.netty.allocator.type=pooled -Dtls.server.mode=disabled -Dtls.test.mode.enable=false -Dkeystore.pkcs12.keyPbeIterationCount=1 ${jdk.test.flags} ${os.test.flags}</argLine>
+            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false -Dio.netty.allocator.type=pooled -Djdk.tls.server.disableExtensions=server_name,session_ticket -Dtls.server.mode=disabled -Dtls.test.mode.enable=false -Dkeystore.pkcs12.keyPbeIterationCount=1 ${jdk.test.flags} ${os.test.flags}</argLine>
           </configuration>
         </plugin>
 

@@ -113,6 +113,8 @@ common_options() {
     printf '%s' " -Dio.netty.jfr.enabled=false -Djava.locale.providers=CLDR"
     # Otherwise a client with TLS 1.2 could make the gateway repeat handshakes without end.
     printf '%s' " -Djdk.tls.rejectClientInitiatedRenegotiation=true"
+    # The JDK would refuse server names such as mqtt_broker, which the gateway reads itself, and send tickets that small devices cannot hold.
+    printf '%s' " -Djdk.tls.server.disableExtensions=server_name,session_ticket"
     # Netty would record a stack trace for every 128th buffer. The tests look for leaks.
     printf '%s' " -Dio.netty.leakDetection.level=disabled"
     # Code that collects a profile for the optimizing compiler is several times slower. As long as that compiler has work, new code collects none,

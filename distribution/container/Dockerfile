@@ -17,6 +17,8 @@ COPY LICENSE NOTICE THIRD-PARTY.txt sbom.json /opt/rocketmq-mqtt/
 # these values, set MQTT_ACL_COVERS_READING, MQTT_DROP_DENIED_MESSAGES and MQTT_MAX_ROCKS_DB_LIGHT_QUEUES.
 RUN sed -i -e 's/^aclCoversReading=/#&/' -e 's/^dropDeniedMessages=/#&/' -e 's/^maxRocksDbLightQueues=/#&/' \
     /opt/rocketmq-mqtt/conf/service.conf
+# Nor may it change which certificate a client chooses. Small devices need MQTT_TLS_LIST_AUTHORITIES=false.
+RUN sed -i -e 's/^tlsListAuthorities=/#&/' /opt/rocketmq-mqtt/conf/connect.conf
 RUN install -d -o 10001 -g 10001 /home/mqtt /home/mqtt/data /home/mqtt/logs /home/mqtt/run
 
 USER 10001:10001

@@ -41,6 +41,7 @@ tlsCertificate: plain
 tlsKey: plain
 tlsClientAuth: plain
 tlsClientCa: plain
+tlsListAuthorities: plain
 tlsCrl: plain
 tlsProtocols: plain
 tlsCiphers: plain

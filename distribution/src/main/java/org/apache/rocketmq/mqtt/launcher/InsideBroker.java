@@ -26,6 +26,7 @@ public final class InsideBroker {
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(20);
     private static final String NO_RENEGOTIATION = "jdk.tls.rejectClientInitiatedRenegotiation";
+    private static final String IGNORED_EXTENSIONS = "jdk.tls.server.disableExtensions";
 
     private InsideBroker() {}
 
@@ -72,6 +73,9 @@ public final class InsideBroker {
             LOG.warn(
                     "clients with TLS 1.2 can repeat handshakes without end (expected: -D{}=true for the broker)",
                     NO_RENEGOTIATION);
+        }
+        if (usesTls(settings) && !System.getProperty(IGNORED_EXTENSIONS, "").contains("server_name")) {
+            LOG.warn("server names such as mqtt_broker can fail a handshake (expected: -D{}=server_name,session_ticket for the broker)", IGNORED_EXTENSIONS);
         }
         return Gateway.start(settings);
     }

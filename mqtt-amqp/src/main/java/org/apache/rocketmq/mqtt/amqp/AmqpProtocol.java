@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp;
 
+import org.apache.rocketmq.mqtt.amqp.codec.FrameBoundaries;
+import org.apache.rocketmq.mqtt.cs.transport.Boundaries;
 import io.netty.channel.Channel;
 import org.apache.rocketmq.mqtt.amqp.channel.AmqpMeters;
 import org.apache.rocketmq.mqtt.amqp.channel.AmqpServices;
@@ -54,5 +56,10 @@ public final class AmqpProtocol implements Protocol {
                 .addLast(
                         "handshake",
                         new Handshake(channel, decoder, new ServiceLogin(loop, meters, channel), services, settings));
+    }
+
+    @Override
+    public Boundaries newBoundaries() {
+        return new FrameBoundaries();
     }
 }

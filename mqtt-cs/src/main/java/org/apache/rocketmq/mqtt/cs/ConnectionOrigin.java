@@ -31,15 +31,12 @@ public record ConnectionOrigin(
         this(address, certificate, "", Tenant.DEFAULT);
     }
 
-    /** The server name of a finished handshake; empty if the client has sent none, or one that is no host name. */
-    public static String serverNameOf(SSLSession session) {
-        List<SNIServerName> names;
-        try {
-            names = session instanceof ExtendedSSLSession extended ? extended.getRequestedServerNames() : List.of();
-        } catch (IllegalArgumentException e) { // BoringSSL accepts names that the JDK cannot represent
-            return "";
-        }
-        return !names.isEmpty() && names.get(0) instanceof SNIHostName host ? host.getAsciiName() : "";
+    public ConnectionOrigin withServerName(String name) {
+        return new ConnectionOrigin(address, certificate, name, tenant);
+    }
+
+    public ConnectionOrigin with(@Nullable X509Certificate verified) {
+        return new ConnectionOrigin(address, verified, serverName, tenant);
     }
 
     public ConnectionOrigin with(Tenant ofListener) {

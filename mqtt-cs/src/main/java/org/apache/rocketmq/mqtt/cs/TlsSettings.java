@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param ciphers some of {@link #CIPHERS} and {@link #CBC_CIPHERS}, at least one
  * @param library what encrypts the connections
  * @param reload how often the files are checked for changes; zero: never
+ * @param listsAuthorities whether the request for a client certificate names the accepted authorities
  */
 public record TlsSettings(
         Path certificate,
@@ -23,8 +24,12 @@ public record TlsSettings(
         @Nullable Clients clients,
         List<String> protocols,
         List<String> ciphers,
-        Library library,
-        Duration reload) {
+        Library library, Duration reload, boolean listsAuthorities) {
+
+    /** With the defaults for the further settings. Plug-ins may call this constructor. */
+    public TlsSettings(Path certificate, Path key, @Nullable Clients clients, List<String> protocols, List<String> ciphers, Library library, Duration reload) {
+        this(certificate, key, clients, protocols, ciphers, library, reload, true);
+    }
 
     /** Supported protocol versions. Older ones are insecure. */
     public static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.front;
 
+import org.apache.rocketmq.mqtt.cs.transport.Boundaries;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.util.concurrent.EventExecutor;
@@ -43,7 +44,7 @@ final class ClientPipeline extends ChannelInitializer<Channel> {
         boolean accepted = loop.limiter()
                 .acceptAddress(channel, ConnectionOrigin.of(channel).address());
         if (accepted) {
-            transport.addHandlers(channel.pipeline(), CLIENT, loop.handshakes());
+            transport.addHandlers(channel.pipeline(), CLIENT, loop.handshakes(), Boundaries::ofMqtt);
         }
         return accepted;
     }

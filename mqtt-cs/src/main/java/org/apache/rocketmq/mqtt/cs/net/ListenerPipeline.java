@@ -63,12 +63,12 @@ final class ListenerPipeline extends ChannelInitializer<Channel> {
         protocol.addHandlers(channel, loop, meters);
         ChannelPipeline pipeline = channel.pipeline();
         if (isAddressKnown) {
-            transport.addHandlers(pipeline, Protocol.DECODER, loop.connects());
+            transport.addHandlers(pipeline, Protocol.DECODER, loop.connects(), protocol::newBoundaries);
         } else {
             transport.addProxyProtocol(pipeline, Protocol.DECODER, origin -> {
                 boolean accepted = acceptAddress(channel, origin, node);
                 if (accepted) {
-                    transport.addHandlers(pipeline, Protocol.DECODER, loop.connects());
+                    transport.addHandlers(pipeline, Protocol.DECODER, loop.connects(), protocol::newBoundaries);
                 }
                 return accepted;
             });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.net;
 
+import org.apache.rocketmq.mqtt.cs.transport.Boundaries;
 import io.netty.channel.Channel;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
@@ -16,4 +17,9 @@ public interface Protocol {
      * org.apache.rocketmq.mqtt.cs.EndRequest} and {@link org.apache.rocketmq.mqtt.cs.codec.Fault}.
      */
     void addHandlers(Channel channel, EventLoopServices loop, ConnectMeters meters);
+
+    /** For the bytes that one client gets. */
+    default Boundaries newBoundaries() {
+        return Boundaries.ofMqtt();
+    }
 }

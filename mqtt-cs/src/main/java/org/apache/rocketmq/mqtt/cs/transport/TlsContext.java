@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.transport;
 
+import javax.net.ssl.TrustManager;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.ClientAuth;
@@ -93,11 +94,14 @@ final class TlsContext {
     }
 
     /** Creates the handler of one connection. The time-out for the CONNECT includes the handshake. */
-    ChannelHandler newHandler(ByteBufAllocator allocator) {
+    ChannelHandler newHandler() {
         Loaded loaded = files.current();
-        return loaded.boringSsl == null
-                ? newHandler(loaded.jdk, allocator)
-                : new TlsLibraryChoice(loaded.jdk, loaded.boringSsl, loaded.suitesOfBoringSsl);
+        return new TlsLibraryChoice(loaded.jdk, loaded.boringSsl, loaded.suitesOfBoringSsl);
+    }
+
+    /** The library that encrypts most connections. */
+    String library() {
+        return files.current().boringSsl == null ? "JDK" : "BoringSSL";
     }
 
     SslContext quic() {
@@ -108,6 +112,7 @@ final class TlsContext {
         SslHandler handler = context.newHandler(allocator);
         handler.setHandshakeTimeoutMillis(0);
         handler.setCloseNotifyFlushTimeoutMillis(0); // TlsResultHandler has this limit
+        handler.setWrapDataSize(0); // SmallRecords decides which writes share a record
         return handler;
     }
 
@@ -141,8 +146,7 @@ final class TlsContext {
                 "TLS certificate={} subject={} until={} library={}",
                 settings.certificate(),
                 certificate.getSubjectX500Principal(),
-                certificate.getNotAfter().toInstant(),
-                loaded.boringSsl == null ? "JDK" : "BoringSSL");
+                certificate.getNotAfter().toInstant(), library());
         settings.ciphers().stream()
                 .filter(name -> TlsSettings.CBC_CIPHERS.contains(name)
                         && !loaded.jdk.cipherSuites().contains(name))
@@ -187,7 +191,7 @@ final class TlsContext {
             SslContext boringSsl =
                     usesBoringSsl(key) && !suites.isEmpty() ? context(SslProvider.OPENSSL, key, chain, trust) : null;
             SslContext quic = servesQuic
-                    ? QuicTls.context(key, chain, trust == null ? null : trust.manager(), clientAuth())
+                    ? QuicTls.context(key, chain, trust == null ? null : managerOf(trust), clientAuth())
                     : null;
             return new Loaded(jdk, boringSsl, quic, suites, leaf, trust);
         } catch (IOException | RuntimeException e) { // mostly IllegalArgumentException
@@ -208,9 +212,13 @@ final class TlsContext {
                 .sessionCacheSize(MAX_SESSIONS)
                 .sessionTimeout(SESSION_SECONDS);
         if (trust != null) {
-            builder.trustManager(trust.manager()).clientAuth(clientAuth());
+            builder.trustManager(managerOf(trust)).clientAuth(clientAuth());
         }
         return builder.build();
+    }
+
+    private TrustManager managerOf(TrustStore trust) {
+        return settings.listsAuthorities() ? trust.manager() : new UnlistedAuthorities(trust.manager());
     }
 
     private ClientAuth clientAuth() {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.transport;
 
+import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
+import java.util.Collections;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.channel.ChannelPipeline;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslClientHelloHandler;
@@ -16,17 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the library that encrypts one connection, and is then replaced by the handler of that library. Devices with little
- * memory ask for records of 512 to 4,096 bytes: only the JDK sends them. It also has all CBC suites. Event loop only.
+ * memory ask for records of 512 to 4,096 bytes: only the JDK sends them. It also has all CBC suites.
+ *
+ * <p>Notes the server name too. The JDK would refuse names such as {@code mqtt_broker} or {@code ::1}, so {@code
+ * bin/common.sh} tells it to ignore that extension. Event loop only.
  */
-final class TlsLibraryChoice extends SslClientHelloHandler<SslContext> {
+final class TlsLibraryChoice extends SslClientHelloHandler<TlsHello> {
 
     private static final int MAX_CLIENT_HELLO = 1 << 14;
-
-    /** A version of 2 bytes and a random number. */
-    private static final int HELLO_START = 2 + 32;
-
-    /** The extension max_fragment_length, RFC 6066, section 4. */
-    private static final int MAX_FRAGMENT_LENGTH = 1;
 
     /** The numbers of the default suites, from IANA's registry. */
     private static final Map<String, Integer> NUMBERS = Map.of(
@@ -50,10 +51,11 @@ final class TlsLibraryChoice extends SslClientHelloHandler<SslContext> {
             0xCCA8);
 
     private final SslContext jdk;
-    private final SslContext boringSsl;
+    private final @Nullable SslContext boringSsl;
     private final Set<Integer> suitesOfBoringSsl;
 
-    TlsLibraryChoice(SslContext jdk, SslContext boringSsl, Set<Integer> suitesOfBoringSsl) {
+    /** @param boringSsl null if the JDK encrypts all connections */
+    TlsLibraryChoice(SslContext jdk, @Nullable SslContext boringSsl, Set<Integer> suitesOfBoringSsl) {
         super(MAX_CLIENT_HELLO);
         this.jdk = jdk;
         this.boringSsl = boringSsl;
@@ -72,42 +74,37 @@ final class TlsLibraryChoice extends SslClientHelloHandler<SslContext> {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** @param hello null if the client sent something else */
     @Override
-    protected Future<SslContext> lookup(ChannelHandlerContext ctx, @Nullable ByteBuf hello) {
-        return ctx.executor().newSucceededFuture(hello == null || needsJdk(hello) ? jdk : boringSsl);
-    }
-
-    private boolean needsJdk(ByteBuf hello) {
-        ByteBuf rest = hello.slice().skipBytes(HELLO_START);
-        rest.skipBytes(rest.readUnsignedByte()); // session
-        if (!hasSuiteOfBoringSsl(rest.readSlice(rest.readUnsignedShort()))) {
-            return true;
-        }
-        rest.skipBytes(rest.readUnsignedByte()); // compression methods
-        if (rest.isReadable()) {
-            rest.skipBytes(2); // length of the extensions
-        }
-        while (rest.isReadable()) {
-            if (rest.readUnsignedShort() == MAX_FRAGMENT_LENGTH) {
-                return true;
-            }
-            rest.skipBytes(rest.readUnsignedShort());
-        }
-        return false;
-    }
-
-    private boolean hasSuiteOfBoringSsl(ByteBuf offered) {
-        while (offered.isReadable(2)) {
-            if (suitesOfBoringSsl.contains(offered.readUnsignedShort())) {
-                return true;
-            }
-        }
-        return false;
+    protected Future<TlsHello> lookup(ChannelHandlerContext ctx, @Nullable ByteBuf body) {
+        return ctx.executor().newSucceededFuture(body == null ? TlsHello.INVALID : TlsHello.of(body));
     }
 
     @Override
-    protected void onLookupComplete(ChannelHandlerContext ctx, Future<SslContext> chosen) {
-        ctx.pipeline().replace(this, ctx.name(), TlsContext.newHandler(chosen.getNow(), ctx.alloc()));
+    protected void onLookupComplete(ChannelHandlerContext ctx, Future<TlsHello> read) {
+        TlsHello hello = read.getNow();
+        ConnectionOrigin known = ConnectionOrigin.of(ctx.channel());
+        if (known.serverName().isEmpty()) { // a load balancer that encrypts again passes on the client's own name
+            known.withServerName(hello.serverName()).put(ctx.channel());
+        }
+        ChannelPipeline pipeline = ctx.pipeline();
+        if (boringSsl != null && !needsJdk(hello)) {
+            pipeline.replace(this, ctx.name(), TlsContext.newHandler(boringSsl, ctx.alloc()));
+            return;
+        }
+        SslHandler handler = TlsContext.newHandler(jdk, ctx.alloc());
+        JdkHandshakeOutput output = new JdkHandshakeOutput(handler.engine(), hello.maxRecordSize());
+        pipeline.addBefore(ctx.name(), "tls-handshake", output);
+        handler.handshakeFuture().addListener(done -> {
+            if (done.isSuccess()) {
+                pipeline.remove(output);
+            }
+        });
+        pipeline.replace(this, ctx.name(), handler);
+    }
+
+    private boolean needsJdk(TlsHello hello) {
+        return hello.maxRecordSize() < TlsHello.LARGEST_RECORD
+                || hello.hasOddName()
+                || Collections.disjoint(hello.suites(), suitesOfBoringSsl);
     }
 }

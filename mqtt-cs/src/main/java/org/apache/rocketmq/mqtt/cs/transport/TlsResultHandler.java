@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the result of a TLS handshake: stores the client's certificate and the server name in the channel before the first packet is
+ * Handles the result of a TLS handshake: stores the client's certificate in the channel before the first packet is
  * decoded, reports failures as a {@link Fault}, and reports when the client has closed TLS. Limits the time of a
  * close. Stands after the TLS handler. Event loop only.
  */
@@ -67,11 +67,7 @@ final class TlsResultHandler extends ChannelDuplexHandler {
             if (certificate != null) {
                 certificate.checkValidity();
             }
-            ConnectionOrigin known = ConnectionOrigin.of(ctx.channel());
-            // a load balancer that encrypts again has passed on the client's own name
-            String serverName =
-                    known.serverName().isEmpty() ? ConnectionOrigin.serverNameOf(session(ctx)) : known.serverName();
-            new ConnectionOrigin(known.address(), certificate, serverName, known.tenant()).put(ctx.channel());
+            ConnectionOrigin.of(ctx.channel()).with(certificate).put(ctx.channel());
         } catch (CertificateException e) {
             fail(ctx, e);
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.transport;
 
+import java.util.function.Supplier;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code proxy-decoder}, {@code proxy}: read the PROXY protocol header of a load balancer, then leave
  *   <li>{@code client-hello}: holds the ClientHello until the TLS handshake may start
  *   <li>{@code tls}, {@code tls-result}: TLS and the result of its handshake
+ *   <li>{@code tls-records}: keeps the records small
  *   <li>{@code http}, {@code upgrade}: answer the HTTP request, then are replaced by {@code ws-decoder}, {@code
  *       ws-encoder}, {@code ws}
  * </ul>
@@ -55,13 +57,19 @@ public record Transport(Listener listener, @Nullable TlsContext tls, int maxPack
         pipeline.addBefore(next, "proxy", new ProxyProtocolHandler(onOrigin));
     }
 
-    /** Notes the listener's tenant in the origin, and adds the handlers for TLS and WebSocket before the named one. */
-    public void addHandlers(ChannelPipeline pipeline, String next, ConnectQueue queue) {
+    /**
+     * Notes the listener's tenant in the origin, and adds the handlers for TLS and WebSocket before the named one.
+     *
+     * @param packets of the protocol that the client speaks
+     */
+    public void addHandlers(ChannelPipeline pipeline, String next, ConnectQueue queue, Supplier<Boundaries> packets) {
         ConnectionOrigin.of(pipeline.channel()).with(listener.tenant()).put(pipeline.channel());
         if (tls != null && !listener.isQuic()) { // QUIC has its own TLS
             pipeline.addBefore(next, "client-hello", new ClientHelloBuffer(queue));
-            pipeline.addBefore(next, "tls", tls.newHandler(pipeline.channel().alloc()));
+            pipeline.addBefore(next, "tls", tls.newHandler());
             pipeline.addBefore(next, "tls-result", new TlsResultHandler());
+            Boundaries boundaries = listener.webSocketPath() == null ? packets.get() : new WebSocketBoundaries();
+            pipeline.addBefore(next, "tls-records", new SmallRecords(boundaries));
         }
         String path = listener.webSocketPath();
         if (path != null) {

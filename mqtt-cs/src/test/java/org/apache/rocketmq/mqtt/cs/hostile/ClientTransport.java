@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.transport.Boundaries;
 import org.apache.rocketmq.mqtt.cs.transport.Transport;
 import org.apache.rocketmq.mqtt.cs.transport.Transports;
 
@@ -58,7 +59,8 @@ enum ClientTransport {
                         .addHandlers(
                                 pipeline,
                                 next,
-                                new ConnectQueue(pipeline.channel().eventLoop(), change -> {}));
+                                new ConnectQueue(pipeline.channel().eventLoop(), change -> {}),
+                                Boundaries::ofMqtt);
             case PROXY ->
                 transport(listener, maxPacketSize).addProxyProtocol(pipeline, next, origin -> {
                     origin.put(pipeline.channel());

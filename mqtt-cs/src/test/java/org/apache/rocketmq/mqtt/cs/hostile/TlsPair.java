@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.hostile;
 
+import org.apache.rocketmq.mqtt.cs.transport.Boundaries;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
@@ -64,7 +65,7 @@ final class TlsPair {
     /** Adds the handlers of the gateway to a pipeline. */
     static void ofGateway(ChannelPipeline pipeline, String next) {
         ONE.gateway.addHandlers(
-                pipeline, next, new ConnectQueue(pipeline.channel().eventLoop(), change -> {}));
+                pipeline, next, new ConnectQueue(pipeline.channel().eventLoop(), change -> {}), Boundaries::ofMqtt);
     }
 
     /** Creates the handler for one connection of a client. */

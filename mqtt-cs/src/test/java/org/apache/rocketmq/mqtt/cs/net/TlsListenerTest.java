@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.net;
 
+import org.apache.rocketmq.mqtt.cs.transport.Boundaries;
 import static org.apache.rocketmq.mqtt.cs.Bytes.bytes;
 import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
 import static org.apache.rocketmq.mqtt.cs.Bytes.connectAs;
@@ -209,7 +210,7 @@ final class TlsListenerTest extends TlsTestBase {
         try (Transports transports = new Transports(Host.system(), List.of(listener), 1 << 20, new CountingMeters())) {
             transports
                     .of(listener)
-                    .addHandlers(channel.pipeline(), "next", new ConnectQueue(channel.eventLoop(), change -> {}));
+                    .addHandlers(channel.pipeline(), "next", new ConnectQueue(channel.eventLoop(), change -> {}), Boundaries::ofMqtt);
         }
         channel.writeInbound(Unpooled.copiedBuffer(connectAs("c", "user", "password")));
         assertThat(events).containsExactly(new Fault(Fault.Kind.TLS, "not TLS"));

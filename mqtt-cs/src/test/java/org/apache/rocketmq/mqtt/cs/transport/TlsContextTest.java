@@ -43,7 +43,6 @@ final class TlsContextTest {
                 library,
                 TlsSettings.DEFAULT_RELOAD);
         TlsContext context = new TlsContext(Host.system(), settings, false, new CountingMeters());
-        assertThat(context.newHandler(UnpooledByteBufAllocator.DEFAULT) instanceof TlsLibraryChoice)
-                .isEqualTo(expected);
+        assertThat(context.library()).isEqualTo(expected ? "BoringSSL" : "JDK");
     }
 }

@@ -34,7 +34,7 @@ public record TenantResource(
     private static final int MAX_TENANTS = 10_000;
     private static final int MAX_SERVER_NAMES = 20;
     private static final int MAX_SERVER_NAME = 253;
-    private static final String LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
+    private static final String LABEL = "[a-z0-9]([a-z0-9_-]{0,61}[a-z0-9])?";
     private static final Pattern SERVER_NAME = Pattern.compile("(?![0-9.]+$)" + LABEL + "(\\." + LABEL + ")*");
 
     /** @param serverNames null: as before */

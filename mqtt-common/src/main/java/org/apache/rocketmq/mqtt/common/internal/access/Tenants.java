@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.access;
 
+import java.util.regex.Pattern;
+import java.net.IDN;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -23,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The tenants of the cluster, without the default one. The copy is as current as the {@link AccessFeed}. Safe for any thread. */
 public final class Tenants {
+
+    private static final Pattern DOT_AND_PORT = Pattern.compile("\\.?(:\\d+)?$");
     /** In the {@link AccessStore}. */
     public static final String KIND = "tenant";
 
@@ -157,8 +161,18 @@ public final class Tenants {
         return Tenant.fault(prefix) == null ? new Tenant(prefix) : Tenant.DEFAULT;
     }
 
+    /** Clients send whatever they were given as host, so the name may have a port, a final dot, or any letters. */
     public @Nullable Tenant ofServerName(String name) {
-        return known.byServerName.get(name.toLowerCase(Locale.ROOT));
+        Map<String, Tenant> byName = known.byServerName;
+        if (name.isEmpty() || byName.isEmpty()) {
+            return null;
+        }
+        try {
+            String host = IDN.toASCII(DOT_AND_PORT.matcher(name.strip()).replaceFirst(""));
+            return byName.get(host.toLowerCase(Locale.ROOT));
+        } catch (IllegalArgumentException e) { // no DNS name, so no tenant has it
+            return null;
+        }
     }
 
     /**

@@ -25,7 +25,10 @@ final class TenantsTest {
         assertThat(there.replace(ACME, null, suspended)).isCompletedWithValue(false);
         assertThat(there.all()).containsExactly(active);
         assertThat(there.isActive(ACME)).isTrue();
-        assertThat(there.ofServerName("B.example")).isEqualTo(ACME);
+        assertThat(List.of("B.example", "b.example.", "b.example:8883", "b.example.:8883", "\uFF42.example"))
+                .allMatch(name -> ACME.equals(there.ofServerName(name)));
+        assertThat(List.of("", ".", "::1", "b..example", "b.example.org", "b.example:x"))
+                .allMatch(name -> there.ofServerName(name) == null);
 
         assertThat(there.replace(ACME, active, suspended)).isCompletedWithValue(true);
         assertThat(here.find(ACME)).isEqualTo(suspended);
