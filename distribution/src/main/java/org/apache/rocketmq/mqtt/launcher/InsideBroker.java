@@ -75,7 +75,9 @@ public final class InsideBroker {
                     NO_RENEGOTIATION);
         }
         if (usesTls(settings) && !System.getProperty(IGNORED_EXTENSIONS, "").contains("server_name")) {
-            LOG.warn("server names such as mqtt_broker can fail a handshake (expected: -D{}=server_name,session_ticket for the broker)", IGNORED_EXTENSIONS);
+            LOG.warn(
+                    "server names such as mqtt_broker can fail a handshake (expected: -D{}=server_name,session_ticket for the broker)",
+                    IGNORED_EXTENSIONS);
         }
         return Gateway.start(settings);
     }

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp;
 
-import org.apache.rocketmq.mqtt.amqp.codec.FrameBoundaries;
-import org.apache.rocketmq.mqtt.cs.transport.Boundaries;
 import io.netty.channel.Channel;
 import org.apache.rocketmq.mqtt.amqp.channel.AmqpMeters;
 import org.apache.rocketmq.mqtt.amqp.channel.AmqpServices;
+import org.apache.rocketmq.mqtt.amqp.codec.FrameBoundaries;
 import org.apache.rocketmq.mqtt.amqp.codec.FrameDecoder;
 import org.apache.rocketmq.mqtt.amqp.connection.Handshake;
 import org.apache.rocketmq.mqtt.amqp.topology.QueueDirectory;
@@ -21,6 +20,7 @@ import org.apache.rocketmq.mqtt.cs.connect.ServiceLogin;
 import org.apache.rocketmq.mqtt.cs.group.QueueProtocol;
 import org.apache.rocketmq.mqtt.cs.net.Protocol;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
+import org.apache.rocketmq.mqtt.cs.transport.Boundaries;
 
 /** Serves AMQP 0-9-1 on the listeners that an {@link org.apache.rocketmq.mqtt.cs.net.MqttServer} is given with it. */
 public final class AmqpProtocol implements Protocol {

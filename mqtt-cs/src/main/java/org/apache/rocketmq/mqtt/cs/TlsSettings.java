@@ -24,10 +24,19 @@ public record TlsSettings(
         @Nullable Clients clients,
         List<String> protocols,
         List<String> ciphers,
-        Library library, Duration reload, boolean listsAuthorities) {
+        Library library,
+        Duration reload,
+        boolean listsAuthorities) {
 
     /** With the defaults for the further settings. Plug-ins may call this constructor. */
-    public TlsSettings(Path certificate, Path key, @Nullable Clients clients, List<String> protocols, List<String> ciphers, Library library, Duration reload) {
+    public TlsSettings(
+            Path certificate,
+            Path key,
+            @Nullable Clients clients,
+            List<String> protocols,
+            List<String> ciphers,
+            Library library,
+            Duration reload) {
         this(certificate, key, clients, protocols, ciphers, library, reload, true);
     }
 

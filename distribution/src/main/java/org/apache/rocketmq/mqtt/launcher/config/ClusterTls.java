@@ -138,9 +138,8 @@ final class ClusterTls {
         read(checked, key, () -> Pem.key(files.key()));
         read(checked, trust, () -> Pem.certificates(files.trust()));
         if (checked.faults() == before
-                && !Pem.isKeyOf(
-                        Pem.key(files.key()),
-                        Pem.certificates(files.certificate()).get(0))) {
+                && Pem.certificates(files.certificate()).stream()
+                        .noneMatch(each -> Pem.isKeyOf(Pem.key(files.key()), each))) {
             checked.fault(
                     key,
                     files.key().toString(),

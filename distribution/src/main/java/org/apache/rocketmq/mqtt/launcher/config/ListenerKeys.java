@@ -58,7 +58,8 @@ final class ListenerKeys {
     static final Key<String> TLS_CLIENT_CA = TLS.key("tlsClientCa", "", Syntax.pathOrNone())
             .describe("PEM file of the authorities that sign client certificates.");
     static final Key<Boolean> TLS_LIST_AUTHORITIES = TLS.key("tlsListAuthorities", "true", Syntax.flag())
-            .describe("Whether the handshake names these authorities, which can be too much for a small device. The shipped `conf/` has `false`.");
+            .describe(
+                    "Whether the handshake names these authorities, which can be too much for a small device. The shipped `conf/` has `false`.");
     static final Key<String> TLS_CRL = TLS.key("tlsCrl", "", Syntax.pathOrNone())
             .describe("PEM or DER file with the revocation lists of these authorities; empty: no check.");
     static final Key<List<String>> TLS_PROTOCOLS = TLS.key(

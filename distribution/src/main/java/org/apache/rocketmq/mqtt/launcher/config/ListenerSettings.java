@@ -300,7 +300,8 @@ final class ListenerSettings {
                         checked.get(ListenerKeys.TLS_CIPHERS),
                         TlsSettings.Library.valueOf(
                                 checked.get(ListenerKeys.TLS_LIBRARY).toUpperCase(Locale.ROOT)),
-                        checked.get(ListenerKeys.TLS_RELOAD), checked.get(ListenerKeys.TLS_LIST_AUTHORITIES));
+                        checked.get(ListenerKeys.TLS_RELOAD),
+                        checked.get(ListenerKeys.TLS_LIST_AUTHORITIES));
     }
 
     /** Null if clients have no certificates, or after a fault. */

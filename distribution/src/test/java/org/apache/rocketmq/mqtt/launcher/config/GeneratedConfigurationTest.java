@@ -23,8 +23,17 @@ final class GeneratedConfigurationTest {
     private static final int LINE_WIDTH = 120;
 
     /** Values for new installations. The defaults are for configurations of earlier releases. */
-    private static final Map<Key<?>, String> SHIPPED = Map.ofEntries(Map.entry(AclKeys.DEFAULT, "denyIfNew"),Map.entry(AclKeys.PRIVATE_P2P, "true"),Map.entry(AclKeys.COVERS_READING, "true"),Map.entry(AclKeys.DROP_DENIED, "true"),Map.entry(RocketMqKeys.MAX_NUMBERED_TOPICS, "20"),Map.entry(RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES, "1000000"),Map.entry(ClusterKeys.REFUSE_EXAMPLE_SECRETS, "true"),Map.entry(ListenerKeys.TLS_LIST_AUTHORITIES, "false"),
-Map.entry(ListenerKeys.DRAIN_WILL_DELAY, "60"),Map.entry(AclKeys.OTHER_TOPICS, "closedIfNew"));
+    private static final Map<Key<?>, String> SHIPPED = Map.ofEntries(
+            Map.entry(AclKeys.DEFAULT, "denyIfNew"),
+            Map.entry(AclKeys.PRIVATE_P2P, "true"),
+            Map.entry(AclKeys.COVERS_READING, "true"),
+            Map.entry(AclKeys.DROP_DENIED, "true"),
+            Map.entry(RocketMqKeys.MAX_NUMBERED_TOPICS, "20"),
+            Map.entry(RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES, "1000000"),
+            Map.entry(ClusterKeys.REFUSE_EXAMPLE_SECRETS, "true"),
+            Map.entry(ListenerKeys.TLS_LIST_AUTHORITIES, "false"),
+            Map.entry(ListenerKeys.DRAIN_WILL_DELAY, "60"),
+            Map.entry(AclKeys.OTHER_TOPICS, "closedIfNew"));
 
     private static final String COMMON_TITLE = "Keys that most sites set";
 

@@ -24,6 +24,8 @@ import org.apache.rocketmq.mqtt.common.file.FileText;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads certificates, private keys and revocation lists from PEM files (RFC 7468). Other content is skipped. A file
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * FATAL with the name of the file, but without its content.
  */
 public final class Pem {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Pem.class);
 
     private static final String CERTIFICATE = "CERTIFICATE";
     private static final String PKCS8 = "PRIVATE KEY";
@@ -58,7 +62,10 @@ public final class Pem {
                 certificates.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(encoded)));
             }
         } catch (CertificateException e) {
-            throw invalid(file, "not a PEM file of certificates", e);
+            throw invalid(
+                    file,
+                    "not a PEM file of certificates: number " + (certificates.size() + 1) + ": " + e.getMessage(),
+                    e);
         }
         if (certificates.isEmpty()) {
             throw invalid(file, "contains no certificate (expected: BEGIN " + CERTIFICATE + ")", null);
@@ -72,6 +79,33 @@ public final class Pem {
         return certificates(contents.snapshot(), file);
     }
 
+    /**
+     * Reads the chain of a private key: its certificate first, and then each issuer. The file may have any order.
+     * Certificates that are no part of the chain are left out, with a warning.
+     *
+     * @throws GatewayException also if no certificate has this key
+     */
+    public static List<X509Certificate> chain(FileSnapshot contents, Path certificates, Path keyFile) {
+        List<X509Certificate> all = certificates(contents, certificates);
+        PrivateKey key = key(contents, keyFile);
+        X509Certificate own = all.stream()
+                .filter(each -> isKeyOf(key, each))
+                .findFirst()
+                .orElseThrow(() -> notKeyOf(all.get(0), keyFile));
+        List<X509Certificate> chain = ChainOrder.from(own, all);
+        all.stream()
+                .filter(each -> !chain.contains(each))
+                .forEach(each -> LOG.warn(
+                        "{}: {} is not sent (expected: only the certificate of the key, and its issuers)",
+                        certificates,
+                        each.getSubjectX500Principal()));
+        return chain;
+    }
+
+    private static GatewayException notKeyOf(X509Certificate certificate, Path keyFile) {
+        return invalid(keyFile, "not the key of its certificate, " + certificate.getSubjectX500Principal(), null);
+    }
+
     public static PrivateKey key(Path file) {
         return key(new FileSnapshot(List.of(file)), file);
     }
@@ -80,7 +114,7 @@ public final class Pem {
     public static PrivateKey key(FileSnapshot contents, Path file, X509Certificate certificate) {
         PrivateKey key = key(contents, file);
         if (!isKeyOf(key, certificate)) {
-            throw invalid(file, "not the key of its certificate, " + certificate.getSubjectX500Principal(), null);
+            throw notKeyOf(certificate, file);
         }
         return key;
     }
@@ -159,7 +193,7 @@ public final class Pem {
                 }
             }
         } catch (CertificateException | CRLException e) {
-            throw invalid(file, "not a revocation list, PEM or DER", e);
+            throw invalid(file, "not a revocation list, PEM or DER: " + e.getMessage(), e);
         }
         if (lists.isEmpty()) {
             throw invalid(file, "contains no revocation list (expected: BEGIN " + CRL + ", or DER)", null);

@@ -32,7 +32,7 @@ public final class ReloadableKeyManager extends X509ExtendedKeyManager {
         }
 
         static KeyPair of(FileSnapshot contents, TlsFiles files) {
-            List<X509Certificate> chain = Pem.certificates(contents, files.certificate());
+            List<X509Certificate> chain = Pem.chain(contents, files.certificate(), files.key());
             return new KeyPair(
                     "own-" + LAST_ALIAS.incrementAndGet(), chain, Pem.key(contents, files.key(), chain.get(0)));
         }

@@ -12,14 +12,18 @@ import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import javax.security.auth.x500.X500Principal;
 import org.apache.rocketmq.mqtt.common.file.FileSnapshot;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -33,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * over the network. Immutable.
  *
  * @param manager trust manager; safe for any thread
- * @param until when the first revocation list expires; null if there are none
+ * @param until when the first authority has no valid revocation list any longer, which may be past; null without lists
  */
 public record TrustStore(
         X509ExtendedTrustManager manager, @Nullable Instant until) {
@@ -55,13 +59,27 @@ public record TrustStore(
             lists.forEach(list -> check(list, revoked, trusted, authorities));
             warnAboutMissingLists(trusted, lists, revoked);
         }
+        Map<X500Principal, Instant> expiries = lists.stream()
+                .collect(Collectors.toMap(
+                        X509CRL::getIssuerX500Principal,
+                        list -> list.getNextUpdate().toInstant(),
+                        BinaryOperator.maxBy(Instant::compareTo)));
+        expiries.forEach((issuer, expiry) -> {
+            if (expiry.isBefore(Instant.now())) { // the list stays, because without any list nothing would be checked
+                LOG.error(
+                        "{}: the list of {} expired at {}: it refuses all certificates of that authority",
+                        revoked,
+                        issuer,
+                        expiry);
+            }
+        });
         try {
-            return new TrustStore(
-                    manager(trusted, lists),
-                    lists.stream()
-                            .map(list -> list.getNextUpdate().toInstant())
-                            .min(Instant::compareTo)
-                            .orElse(null));
+            X509ExtendedTrustManager manager = manager(trusted, lists);
+            return lists.isEmpty()
+                    ? new TrustStore(manager, null)
+                    : new TrustStore(
+                            new ListExpiryCheck(manager, Set.copyOf(trusted), expiries),
+                            Collections.min(expiries.values()));
         } catch (GeneralSecurityException e) {
             throw new GatewayException(Category.FATAL, authorities + ": cannot be trusted: " + e.getMessage(), e);
         }
@@ -92,9 +110,7 @@ public record TrustStore(
         if (next == null) {
             throw invalid(file, subject + " has no expiry time (expected: a nextUpdate)");
         }
-        if (next.toInstant().isBefore(now)) {
-            throw invalid(file, subject + " expired at " + next.toInstant());
-        }
+
         Instant from = list.getThisUpdate().toInstant();
         if (from.isAfter(now.plus(MAX_CLOCK_DIFFERENCE))) {
             throw invalid(file, subject + " is not valid before " + from);

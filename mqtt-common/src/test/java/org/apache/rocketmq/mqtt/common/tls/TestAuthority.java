@@ -36,9 +36,9 @@ public final class TestAuthority {
     private final TestIdentity own;
     private final Path file;
 
-    private TestAuthority(Path folder, String name) {
+    private TestAuthority(Path folder, String name, TestIdentity own) {
         this.folder = folder;
-        this.own = selfSigned(name, TestKeys.P256);
+        this.own = own;
         try {
             Files.createDirectories(folder);
         } catch (IOException e) {
@@ -52,7 +52,13 @@ public final class TestAuthority {
      * @param name unique name in the folder
      */
     public static TestAuthority in(Path folder, String name) {
-        return new TestAuthority(folder, name);
+        return new TestAuthority(folder, name, selfSigned(name, TestKeys.P256));
+    }
+
+    /** An intermediate authority that this one has signed. */
+    public TestAuthority below(String name) {
+        return new TestAuthority(
+                folder, name, sign(name, Instant.now().plus(LIFE), extension("2.5.29.19", Der.sequence(Der.TRUE))));
     }
 
     static TestIdentity selfSigned(String name, TestKeys kind) {

@@ -93,9 +93,36 @@ final class TrustStoreTest {
     }
 
     @Test
+    void anExpiredListRefusesOnlyItsAuthority() throws IOException {
+        Instant expiry = Instant.now().minusSeconds(60).truncatedTo(ChronoUnit.SECONDS);
+        Path late = authority.revoke("late", expiry);
+        TrustStore alone = trust(authority.file(), late);
+        refuses(alone, good, "the revocation list of CN=authority expired at " + expiry);
+        assertThat(alone.until()).isEqualTo(expiry);
+
+        TestAuthority other = TestAuthority.in(folder, "other");
+        TrustStore both = trust(join(authority.file(), other.file()), join(late, other.revoke("other")));
+        refuses(both, good, "expired at");
+        believes(both, other.client("stranger"));
+    }
+
+    @Test
+    void anExpiredListBesideItsSuccessorHasNoEffect() throws IOException {
+        Path late = authority.revoke("late", Instant.now().minus(Duration.ofDays(1)));
+        TrustStore trust = trust(authority.file(), join(late, authority.revoke("next", tomorrow, bad)));
+
+        believes(trust, good);
+        refuses(trust, bad, "revoked");
+        assertThat(trust.until()).isEqualTo(tomorrow);
+    }
+
+    private Path join(Path first, Path second) throws IOException {
+        return Files.writeString(
+                Files.createTempFile(folder, "both", ".pem"), Files.readString(first) + Files.readString(second));
+    }
+
+    @Test
     void reportsTheInvalidList() throws IOException {
-        Path late = authority.revoke("late", Instant.now().minusSeconds(60), bad);
-        assertWrong(late, "the list of CN=authority expired at ");
         TestAuthority namesake = TestAuthority.in(folder.resolve("elsewhere"), "authority");
         assertWrong(namesake.revoke("forged"), "the list of CN=authority is not signed by that authority of ");
         assertWrong(authority.file(), "contains no revocation list");

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.front;
 
-import org.apache.rocketmq.mqtt.cs.transport.Boundaries;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
+import org.apache.rocketmq.mqtt.cs.transport.Boundaries;
 import org.apache.rocketmq.mqtt.cs.transport.Transport;
 
 /** Sets up each connection of one listener: the handlers of its {@link Transport}, and a {@link ClientHandler}. */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.net;
 
-import org.apache.rocketmq.mqtt.cs.transport.Boundaries;
 import io.netty.channel.Channel;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
+import org.apache.rocketmq.mqtt.cs.transport.Boundaries;
 
 /** What the clients of a listener speak above their transport. Called on the event loop of each connection. */
 @FunctionalInterface

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.transport;
 
-import javax.net.ssl.TrustManager;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.ClientAuth;
@@ -14,6 +13,7 @@ import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
 import org.apache.rocketmq.mqtt.common.file.FileSnapshot;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
@@ -146,7 +147,8 @@ final class TlsContext {
                 "TLS certificate={} subject={} until={} library={}",
                 settings.certificate(),
                 certificate.getSubjectX500Principal(),
-                certificate.getNotAfter().toInstant(), library());
+                certificate.getNotAfter().toInstant(),
+                library());
         settings.ciphers().stream()
                 .filter(name -> TlsSettings.CBC_CIPHERS.contains(name)
                         && !loaded.jdk.cipherSuites().contains(name))
@@ -163,6 +165,20 @@ final class TlsContext {
                 && !now.isAfter(certificate.getNotAfter().toInstant());
     }
 
+    private boolean hasExpiredList(@Nullable TrustStore trust) {
+        Instant until = trust == null ? null : trust.until();
+        return until != null && until.isBefore(host.instant());
+    }
+
+    /** Checks what time can have changed since the handshake of a resumed session, which TLS does not. */
+    void checkAgain(X509Certificate[] chain) throws CertificateException {
+        chain[0].checkValidity();
+        TrustStore trust = files.current().trust;
+        if (trust != null && hasExpiredList(trust)) {
+            trust.manager().checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+        }
+    }
+
     private boolean usesBoringSsl(PrivateKey key) {
         return OpenSsl.isAvailable()
                 && (key.getAlgorithm().equals("RSA") || key.getAlgorithm().equals("EC"))
@@ -174,7 +190,7 @@ final class TlsContext {
     }
 
     private Loaded load(FileSnapshot contents, @Nullable Loaded before) {
-        List<X509Certificate> chain = Pem.certificates(contents, settings.certificate());
+        List<X509Certificate> chain = Pem.chain(contents, settings.certificate(), settings.key());
         X509Certificate leaf = chain.get(0);
         PrivateKey key = Pem.key(contents, settings.key(), leaf);
         if (before != null && isValid(before.certificate) && !isValid(leaf)) {
@@ -185,6 +201,10 @@ final class TlsContext {
         }
         TlsSettings.Clients clients = settings.clients();
         TrustStore trust = clients == null ? null : TrustStore.of(contents, clients.authorities(), clients.revoked());
+        if (before != null && hasExpiredList(trust) && !hasExpiredList(before.trust)) {
+            throw new GatewayException(
+                    Category.FATAL, settings.revoked() + ": a list has expired, and those before it are valid now");
+        }
         try {
             SslContext jdk = context(SslProvider.JDK, key, chain, trust);
             Set<Integer> suites = TlsLibraryChoice.suitesOfBoringSsl(settings, key);
@@ -195,7 +215,7 @@ final class TlsContext {
                     : null;
             return new Loaded(jdk, boringSsl, quic, suites, leaf, trust);
         } catch (IOException | RuntimeException e) { // mostly IllegalArgumentException
-            throw invalid("cannot be used: " + e.getMessage(), e);
+            throw invalid("cannot be used: " + Causes.of(e), e);
         }
     }
 

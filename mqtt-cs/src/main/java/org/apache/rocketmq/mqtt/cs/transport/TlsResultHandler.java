@@ -14,16 +14,16 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,15 +39,26 @@ final class TlsResultHandler extends ChannelDuplexHandler {
     /** How long a close waits until the socket has taken the last records. A close without TLS does not wait. */
     private static final long CLOSE_SECONDS = 3;
 
+    private final ChainCheck check;
     private boolean failed;
     /** The client has closed TLS. */
     private boolean closed;
+
+    /** Checks the certificates of a client after its handshake, because a resumed session has not. */
+    @FunctionalInterface
+    interface ChainCheck {
+        void run(X509Certificate[] chain) throws CertificateException;
+    }
+
+    TlsResultHandler(ChainCheck check) {
+        this.check = check;
+    }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof SslHandshakeCompletionEvent handshake) {
             if (handshake.isSuccess()) {
-                storeOrigin(ctx, certificate(ctx));
+                storeCertificate(ctx);
             } else {
                 fail(ctx, handshake.cause());
             }
@@ -61,29 +72,17 @@ final class TlsResultHandler extends ChannelDuplexHandler {
         }
     }
 
-    /** Checks the dates of the certificate again, because a resumed TLS session does not. */
-    private void storeOrigin(ChannelHandlerContext ctx, @Nullable X509Certificate certificate) {
+    private void storeCertificate(ChannelHandlerContext ctx) {
         try {
-            if (certificate != null) {
-                certificate.checkValidity();
-            }
-            ConnectionOrigin.of(ctx.channel()).with(certificate).put(ctx.channel());
-        } catch (CertificateException e) {
-            fail(ctx, e);
-        }
-    }
-
-    private static SSLSession session(ChannelHandlerContext ctx) {
-        return ctx.pipeline().get(SslHandler.class).engine().getSession();
-    }
-
-    /** Returns the verified certificate of the client; null if it sent none. */
-    private static @Nullable X509Certificate certificate(ChannelHandlerContext ctx) {
-        try {
-            return (X509Certificate) session(ctx).getPeerCertificates()[0];
+            Certificate[] shown =
+                    ctx.pipeline().get(SslHandler.class).engine().getSession().getPeerCertificates();
+            X509Certificate[] chain = Arrays.copyOf(shown, shown.length, X509Certificate[].class);
+            check.run(chain);
+            ConnectionOrigin.of(ctx.channel()).with(chain[0]).put(ctx.channel());
         } catch (SSLPeerUnverifiedException e) {
             LOG.trace("remote={} shows no certificate", ctx.channel().remoteAddress(), e);
-            return null;
+        } catch (CertificateException e) {
+            fail(ctx, e);
         }
     }
 
@@ -103,7 +102,7 @@ final class TlsResultHandler extends ChannelDuplexHandler {
                 return Fault.EXPIRED_CERTIFICATE + ": " + each.getMessage();
             }
         }
-        String message = cause instanceof NotSslRecordException ? "not TLS" : String.valueOf(cause.getMessage());
+        String message = cause instanceof NotSslRecordException ? "not TLS" : Causes.of(cause);
         return message.substring(0, Math.min(message.length(), 500));
     }
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.transport;
 
-import java.util.function.Supplier;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.cs.ConnectQueue;
@@ -67,7 +67,7 @@ public record Transport(Listener listener, @Nullable TlsContext tls, int maxPack
         if (tls != null && !listener.isQuic()) { // QUIC has its own TLS
             pipeline.addBefore(next, "client-hello", new ClientHelloBuffer(queue));
             pipeline.addBefore(next, "tls", tls.newHandler());
-            pipeline.addBefore(next, "tls-result", new TlsResultHandler());
+            pipeline.addBefore(next, "tls-result", new TlsResultHandler(tls::checkAgain));
             Boundaries boundaries = listener.webSocketPath() == null ? packets.get() : new WebSocketBoundaries();
             pipeline.addBefore(next, "tls-records", new SmallRecords(boundaries));
         }

@@ -31,12 +31,14 @@ final class UnlistedAuthorities extends X509ExtendedTrustManager {
     }
 
     @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, @Nullable Socket socket) throws CertificateException {
+    public void checkClientTrusted(X509Certificate[] chain, String type, @Nullable Socket socket)
+            throws CertificateException {
         manager.checkClientTrusted(chain, type, socket);
     }
 
     @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, @Nullable SSLEngine engine) throws CertificateException {
+    public void checkClientTrusted(X509Certificate[] chain, String type, @Nullable SSLEngine engine)
+            throws CertificateException {
         manager.checkClientTrusted(chain, type, engine);
     }
 
@@ -46,12 +48,14 @@ final class UnlistedAuthorities extends X509ExtendedTrustManager {
     }
 
     @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, @Nullable Socket socket) throws CertificateException {
+    public void checkServerTrusted(X509Certificate[] chain, String type, @Nullable Socket socket)
+            throws CertificateException {
         manager.checkServerTrusted(chain, type, socket);
     }
 
     @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, @Nullable SSLEngine engine) throws CertificateException {
+    public void checkServerTrusted(X509Certificate[] chain, String type, @Nullable SSLEngine engine)
+            throws CertificateException {
         manager.checkServerTrusted(chain, type, engine);
     }
 }

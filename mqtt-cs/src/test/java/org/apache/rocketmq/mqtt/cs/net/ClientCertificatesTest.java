@@ -132,6 +132,28 @@ final class ClientCertificatesTest extends TlsTestBase {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
+    void startsWithAnExpiredListAndRefusesItsDevices(String protocol) throws Exception {
+        SSLContext device = authority.trusting(authority.client("device"));
+        Path list = authority.revoke("root", Instant.now().minusSeconds(2));
+        try (ServerUnderTest server = new ServerUnderTest(listener(with(new Clients(authority.file(), true, list))))) {
+            refuses(server, device, protocol);
+            await().until(() -> !server.refused.isEmpty());
+            assertThat(server.refused)
+                    .singleElement()
+                    .extracting(each -> each.detail())
+                    .asString()
+                    .contains("the revocation list of CN=root expired at");
+
+            terms(authority.server("renewed"));
+            await().until(() -> server.fakes.meters.count("mqtt_tls_reloads", "result", "done") == 1);
+            authority.revoke("root");
+            await().until(() -> server.fakes.meters.count("mqtt_tls_reloads", "result", "done") == 2);
+            isAccepted(server, device, protocol);
+        }
+    }
+
     private static void isAccepted(ServerUnderTest server, SSLContext context, String protocol) throws IOException {
         RawClient client = server.with(RawClient.encrypted(server.address("tls"), context, 0, protocol));
         client.send(connect("c"));

@@ -16,6 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
+import org.apache.rocketmq.mqtt.common.internal.port.TrafficObserver;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
@@ -32,6 +36,8 @@ final class ServerUnderTest implements Closeable {
     final FakePorts fakes = new FakePorts();
     /** The credentials of the clients, in order of arrival. */
     final List<Credentials> seen = new CopyOnWriteArrayList<>();
+
+    final List<RefusedConnection> refused = new CopyOnWriteArrayList<>();
 
     private final long memoryBefore = PooledByteBufAllocator.DEFAULT.pinnedDirectMemory();
     private final List<Closeable> open = new ArrayList<>();
@@ -61,6 +67,15 @@ final class ServerUnderTest implements Closeable {
                 null,
                 TestGateway.devices(fakes),
                 AutoSubscriptions.NONE);
+        server.observe(new TrafficObserver() {
+            @Override
+            public void refused(RefusedConnection connection) {
+                refused.add(connection);
+            }
+
+            @Override
+            public void published(TopicName topic, ClientId publisher) {}
+        });
         server.start();
     }
 

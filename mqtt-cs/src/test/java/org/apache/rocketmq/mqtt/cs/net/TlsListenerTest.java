@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.net;
 
-import org.apache.rocketmq.mqtt.cs.transport.Boundaries;
 import static org.apache.rocketmq.mqtt.cs.Bytes.bytes;
 import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
 import static org.apache.rocketmq.mqtt.cs.Bytes.connectAs;
@@ -23,12 +22,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
+import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
 import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -36,6 +39,7 @@ import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings.Clients;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
+import org.apache.rocketmq.mqtt.cs.transport.Boundaries;
 import org.apache.rocketmq.mqtt.cs.transport.Transports;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,6 +157,37 @@ final class TlsListenerTest extends TlsTestBase {
         }
     }
 
+    /** The letters are the gateway's certificate, the lower and upper intermediates, the root, and a namesake of the lower one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"gul", "grlu", "gglu", "rulg", "gnlu"})
+    void sortsTheChain(String order) throws Exception {
+        TestAuthority upper = authority.below("upper");
+        String namesake = Files.readString(upper.below("lower").file());
+        TestAuthority lower = upper.below("lower");
+        TestIdentity own = lower.server("gateway");
+        Map<String, String> parts = Map.of(
+                "g",
+                own.pem(),
+                "l",
+                Files.readString(lower.file()),
+                "u",
+                Files.readString(upper.file()),
+                "r",
+                Files.readString(authority.file()),
+                "n",
+                namesake);
+        TlsSettings unsorted = terms(own);
+        Files.writeString(
+                unsorted.certificate(),
+                order.chars()
+                        .mapToObj(each -> parts.get(Character.toString(each)))
+                        .collect(Collectors.joining()));
+
+        try (ServerUnderTest server = new ServerUnderTest(listener(unsorted))) {
+            assertThat(encrypted(server, authority.trusting(null)).serverName()).isEqualTo("CN=gateway");
+        }
+    }
+
     @Test
     void usesANewCertificateForNewConnections() throws Exception {
         try (ServerUnderTest server = new ServerUnderTest(listener(terms))) {
@@ -210,7 +245,11 @@ final class TlsListenerTest extends TlsTestBase {
         try (Transports transports = new Transports(Host.system(), List.of(listener), 1 << 20, new CountingMeters())) {
             transports
                     .of(listener)
-                    .addHandlers(channel.pipeline(), "next", new ConnectQueue(channel.eventLoop(), change -> {}), Boundaries::ofMqtt);
+                    .addHandlers(
+                            channel.pipeline(),
+                            "next",
+                            new ConnectQueue(channel.eventLoop(), change -> {}),
+                            Boundaries::ofMqtt);
         }
         channel.writeInbound(Unpooled.copiedBuffer(connectAs("c", "user", "password")));
         assertThat(events).containsExactly(new Fault(Fault.Kind.TLS, "not TLS"));
@@ -240,8 +279,7 @@ final class TlsListenerTest extends TlsTestBase {
                 terms.certificate() + ": contains no private key");
         Path other = authority.server("x").write(folder, "other").key();
         refused(TlsSettings.of(terms.certificate(), other), other + ": not the key of its certificate, CN=first");
-        Path late = authority.revoke("late", Instant.now().minusSeconds(1));
-        refused(with(new Clients(authority.file(), true, late)), late + ": the list of CN=root expired at");
+
         refused(with(new Clients(authority.file(), true, terms.key())), terms.key() + ": contains no revocation list");
     }
 

@@ -2,9 +2,14 @@
 package org.apache.rocketmq.mqtt.cs.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.KeyStoreException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import javax.net.ssl.SSLException;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
@@ -12,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings.Clients;
 import org.apache.rocketmq.mqtt.cs.TlsSettings.Library;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +25,34 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class TlsContextTest {
+
+    @Test
+    void checksAResumedSessionAgainstAnExpiredList(@TempDir Path folder) {
+        TestAuthority authority = TestAuthority.in(folder, "root");
+        TlsFiles files = authority.server("server").write(folder, "server");
+        Clients clients = new Clients(
+                authority.file(), true, authority.revoke("root", Instant.now().minusSeconds(2)));
+        TlsSettings settings = new TlsSettings(
+                files.certificate(),
+                files.key(),
+                clients,
+                TlsSettings.PROTOCOLS,
+                TlsSettings.CIPHERS,
+                Library.AUTO,
+                TlsSettings.DEFAULT_RELOAD);
+        TlsContext context = new TlsContext(Host.system(), settings, false, new CountingMeters());
+        X509Certificate[] chain = {authority.client("device").certificate()};
+
+        assertThatThrownBy(() -> context.checkAgain(chain))
+                .hasMessageStartingWith("the revocation list of CN=root expired at");
+    }
+
+    @Test
+    void anErrorHasItsCauses() {
+        Exception error = new SSLException("no context", new IOException(new KeyStoreException("wrong chain")));
+
+        assertThat(Causes.of(error)).isEqualTo("no context: java.security.KeyStoreException: wrong chain");
+    }
 
     /** BoringSSL refuses some certificates of clients that the JDK accepts. */
     @ParameterizedTest
