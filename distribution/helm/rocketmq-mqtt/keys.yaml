@@ -46,6 +46,7 @@ tlsCrl: plain
 tlsProtocols: plain
 tlsCiphers: plain
 tlsLibrary: plain
+tlsHandshakeTimeoutMs: plain
 tlsReloadSeconds: plain
 amqpPort: plain
 amqpTlsPort: plain

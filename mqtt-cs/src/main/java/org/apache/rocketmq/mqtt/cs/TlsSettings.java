@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param library what encrypts the connections
  * @param reload how often the files are checked for changes; zero: never
  * @param listsAuthorities whether the request for a client certificate names the accepted authorities
+ * @param handshakeTimeout from accepting a connection to the end of its handshake, after which the time for the CONNECT
+ *     begins; zero: that time includes the handshake
  */
 public record TlsSettings(
         Path certificate,
@@ -26,7 +28,7 @@ public record TlsSettings(
         List<String> ciphers,
         Library library,
         Duration reload,
-        boolean listsAuthorities) {
+        boolean listsAuthorities, Duration handshakeTimeout) {
 
     /** With the defaults for the further settings. Plug-ins may call this constructor. */
     public TlsSettings(
@@ -37,7 +39,7 @@ public record TlsSettings(
             List<String> ciphers,
             Library library,
             Duration reload) {
-        this(certificate, key, clients, protocols, ciphers, library, reload, true);
+        this(certificate, key, clients, protocols, ciphers, library, reload, true, Duration.ZERO);
     }
 
     /** Supported protocol versions. Older ones are insecure. */

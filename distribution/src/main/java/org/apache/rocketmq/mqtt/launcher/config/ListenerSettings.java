@@ -301,7 +301,7 @@ final class ListenerSettings {
                         TlsSettings.Library.valueOf(
                                 checked.get(ListenerKeys.TLS_LIBRARY).toUpperCase(Locale.ROOT)),
                         checked.get(ListenerKeys.TLS_RELOAD),
-                        checked.get(ListenerKeys.TLS_LIST_AUTHORITIES));
+                        checked.get(ListenerKeys.TLS_LIST_AUTHORITIES), checked.get(ListenerKeys.TLS_HANDSHAKE_TIMEOUT));
     }
 
     /** Null if clients have no certificates, or after a fault. */

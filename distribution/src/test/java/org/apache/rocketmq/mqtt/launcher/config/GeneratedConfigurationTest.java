@@ -32,6 +32,7 @@ final class GeneratedConfigurationTest {
             Map.entry(RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES, "1000000"),
             Map.entry(ClusterKeys.REFUSE_EXAMPLE_SECRETS, "true"),
             Map.entry(ListenerKeys.TLS_LIST_AUTHORITIES, "false"),
+Map.entry(ListenerKeys.TLS_HANDSHAKE_TIMEOUT, "30000"),
             Map.entry(ListenerKeys.DRAIN_WILL_DELAY, "60"),
             Map.entry(AclKeys.OTHER_TOPICS, "closedIfNew"));
 
@@ -122,6 +123,7 @@ final class GeneratedConfigurationTest {
                         "otherTopics",
                         "maxNumberedTopics",
                         "refuseExampleSecrets",
+"tlsHandshakeTimeoutMs",
                         "drainWillDelaySeconds");
     }
 

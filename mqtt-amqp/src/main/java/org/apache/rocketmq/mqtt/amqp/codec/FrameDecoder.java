@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.codec;
 
+import org.apache.rocketmq.mqtt.cs.codec.KnownProtocol;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.impl.AMQImpl;
 import com.rabbitmq.client.impl.Method;
@@ -46,9 +47,11 @@ public final class FrameDecoder extends InboundDecoder {
 
     /** The first bytes of a connection. */
     public enum Greeting {
-        AMQP_0_9_1,
-        OTHER
+        AMQP_0_9_1
     }
+
+    /** Any other first bytes. @param mistake null if they are of no known protocol, or of another version */
+    public record OtherProtocol(@Nullable String mistake) {}
 
     private static final class Incomplete {
         final Method method;
@@ -96,7 +99,7 @@ public final class FrameDecoder extends InboundDecoder {
     protected @Nullable Object next(ByteBuf in) {
         hasRead = true;
         if (!isGreeted) {
-            return in.readableBytes() < Long.BYTES ? null : greeting(in.readLong());
+            return in.readableBytes() < Long.BYTES ? null : greeting(in);
         }
         try {
             Command command = null;
@@ -111,13 +114,14 @@ public final class FrameDecoder extends InboundDecoder {
         }
     }
 
-    private Greeting greeting(long header) {
+    private Object greeting(ByteBuf in) {
         isGreeted = true;
-        if (header == PROTOCOL_HEADER) {
+        ByteBuf header = in.readSlice(Long.BYTES);
+        if (header.getLong(0) == PROTOCOL_HEADER) {
             return Greeting.AMQP_0_9_1;
         }
         finish();
-        return Greeting.OTHER;
+        return new OtherProtocol(KnownProtocol.AMQP.mistakeIn(header));
     }
 
     private boolean hasFrame(ByteBuf in) {

@@ -118,7 +118,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
             timeout = afterTimeLimit(this::close);
             login.giveUp(this);
         } else {
-            login.timedOut();
+            login.timedOut(hello != null || decoder.takeActivity());
             close();
         }
     }
@@ -143,8 +143,8 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
             close();
         } else if (input == FrameDecoder.Greeting.AMQP_0_9_1) {
             greet();
-        } else if (input == FrameDecoder.Greeting.OTHER) {
-            login.violated(new Fault(Fault.Kind.MALFORMED, "another protocol (expected: " + PROTOCOL + ")"));
+        } else if (input instanceof FrameDecoder.OtherProtocol other) {
+            login.violated(new Fault(Fault.Kind.MALFORMED, Objects.requireNonNullElse(other.mistake(), "another protocol (expected: " + PROTOCOL + ")")));
             writer.sendProtocolHeader();
             close();
         } else {
@@ -332,7 +332,10 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
             }
             refuse(ReplyCode.CONNECTION_FORCED.because("the gateway ends this connection (expected: connect again)"));
             close();
-        } else if (event instanceof EndRequest || event == ChannelInputShutdownEvent.INSTANCE) {
+        } else if (event == ChannelInputShutdownEvent.INSTANCE) {
+            login.clientLeft();
+            close();
+        } else if (event instanceof EndRequest) {
             login.cancel();
             close();
         } else {
@@ -343,7 +346,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         timeout.cancel(false);
-        login.cancel();
+ login.clientLeft();
     }
 
     @Override

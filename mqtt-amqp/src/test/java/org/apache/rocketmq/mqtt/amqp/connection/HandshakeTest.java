@@ -125,8 +125,17 @@ final class HandshakeTest extends WireTestBase {
 
         assertThat(slow).noneMatch(WireClient::isOpen);
         assertThat(connected.isOpen()).isTrue();
-        assertThat(gateway.fakes.meters.count("mqtt_connects", "result", "timed_out"))
-                .isEqualTo(2);
+        assertThat(gateway.fakes.meters.count("mqtt_connects", "result", "timed_out")).isEqualTo(2);
+    }
+
+    @Test
+    void aTimeOutIsARefusalUnlessTheClientHasSentNothing() {
+        gateway.open();
+        gateway.greeted();
+
+        gateway.passSeconds(10);
+
+        assertThat(gateway.refusals).containsExactly(RefusalReason.PROTOCOL_ERROR);
     }
 
     @ParameterizedTest

@@ -75,7 +75,8 @@ public final class PacketDecoder extends InboundDecoder {
         int flags = firstByte & 0x0F;
         Fault fault = headerFault(type, flags);
         if (fault != null) {
-            return fail(fault);
+            String mistake = dialect == null ? KnownProtocol.MQTT.mistakeIn(in) : null;
+            return fail(mistake == null ? fault : new Fault(fault.kind(), mistake));
         }
         int length = 0;
         int digits = 0;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.connect;
 
+import org.apache.rocketmq.mqtt.cs.Opening;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -252,9 +253,11 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     }
 
     private long nanosLeft() {
+        Opening opening = Opening.of(channel);
+        Duration usual = node.settings().connectTimeout();
         return login == null
-                ? 0
-                : login.nanosLeft(addedAt, node.settings().connectTimeout().toNanos());
+                ? opening.nanosLeft(usual, () -> node.connectionLimiter().connected(channel))
+                : login.nanosLeft(opening.loginStart(addedAt), usual.toNanos());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the void promise reports to exceptionCaught
@@ -551,6 +554,10 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         RefusalReason reason = RefusedConnects.reasonOf(result, !clientId.isEmpty());
         if (reason != null) {
             report(reason, summary);
+        } else if (result == Result.TIMED_OUT) {
+            report(Opening.of(channel).timedOut(inbound.hasUnread()));
+        } else if (result == Result.CONNECTION_LOST) {
+            report(Opening.of(channel).clientLeft());
         }
         if (answer == null && ownership != null && channel instanceof FrontConnection) {
             ownership.afterAnswer(channel::close); // until then, the front holds the client's next attempt back
@@ -559,6 +566,12 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         } else {
             channel.writeAndFlush(answer.encode(channel.alloc(), dialect)).addListener(ChannelFutureListener.CLOSE);
             setTimeout(node.settings().connectTimeout().toNanos());
+        }
+    }
+
+    private void report(@Nullable RefusedConnection refused) {
+        if (refused != null) {
+            node.observer().refused(refused);
         }
     }
 

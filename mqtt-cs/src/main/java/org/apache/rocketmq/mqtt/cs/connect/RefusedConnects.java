@@ -11,7 +11,7 @@ import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters.Result;
 import org.jspecify.annotations.Nullable;
 
 /** Tells operators why a client was not accepted. Sessions report everything later. */
-final class RefusedConnects {
+public final class RefusedConnects {
 
     private RefusedConnects() {}
 
@@ -23,7 +23,7 @@ final class RefusedConnects {
         }
     }
 
-    static RefusalReason reasonOf(Fault fault) {
+    public static RefusalReason reasonOf(Fault fault) {
         if (fault.kind() != Fault.Kind.TLS) {
             return RefusalReason.PROTOCOL_ERROR;
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.connect;
 
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.cs.Opening;
 import io.netty.channel.Channel;
 import java.time.Instant;
 import java.util.Objects;
@@ -255,11 +257,13 @@ public final class ServiceLogin {
         refuse(Result.PROTOCOL_ERROR, RefusedConnects.reasonOf(fault), fault.detail());
     }
 
-    /** The time that the connection gets beyond its time-out, since it has waited for its check; not positive if none. */
+    /** The time that the connection gets beyond its time-out, for its TLS handshake or the wait for its check; not positive if none. */
     public long nanosLeft() {
+        Opening opening = Opening.of(channel);
+        Duration usual = node.settings().connectTimeout();
         return login == null
-                ? 0
-                : login.nanosLeft(openedAt, node.settings().connectTimeout().toNanos());
+                ? opening.nanosLeft(usual, () -> node.connectionLimiter().connected(channel))
+                : login.nanosLeft(opening.loginStart(openedAt), usual.toNanos());
     }
 
     /** The authenticator or the metadata has not answered in time. */
@@ -269,12 +273,24 @@ public final class ServiceLogin {
         then.unavailable(summary);
     }
 
-    /** The client has not continued in time. */
-    public void timedOut() {
-        finish(Result.TIMED_OUT);
+    /** The client has not continued in time. @param hasSent whether bytes of its protocol have arrived */
+    public void timedOut(boolean hasSent) {
+        end(Result.TIMED_OUT, Opening.of(channel).timedOut(hasSent));
     }
 
-    /** The connection has ended. */
+    /** The client has closed the connection. */
+    public void clientLeft() {
+        end(Result.CONNECTION_LOST, Opening.of(channel).clientLeft());
+    }
+
+    private void end(Result result, @Nullable RefusedConnection refused) {
+        if (!isDone && refused != null) {
+            node.observer().refused(refused);
+        }
+        finish(result);
+    }
+
+    /** The gateway ends the connection. */
     public void cancel() {
         finish(Result.CONNECTION_LOST);
     }

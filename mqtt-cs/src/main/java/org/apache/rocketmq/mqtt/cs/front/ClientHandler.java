@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.front;
 
+import org.apache.rocketmq.mqtt.cs.connect.RefusedConnects;
+import org.apache.rocketmq.mqtt.cs.Opening;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -89,11 +92,27 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         loop.meters().connections.up();
-        handshakeTimer = loop.executor()
-                .schedule(
-                        () -> abort(Reason.HANDSHAKE_TIMEOUT, "no CONNECT in time"),
-                        loop.connectTimeout().toNanos(),
-                        TimeUnit.NANOSECONDS);
+        handshakeTimer = loop.executor().schedule(this::timedOut, loop.connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void timedOut() {
+        Opening opening = Opening.of(channel);
+        long left = opening.nanosLeft(loop.connectTimeout(), () -> loop.limiter().connected(channel));
+        if (left > 0) {
+            handshakeTimer = loop.executor().schedule(this::timedOut, left, TimeUnit.NANOSECONDS);
+        } else {
+            failHandshake(opening.timedOut(false));
+            abort(Reason.HANDSHAKE_TIMEOUT, "no CONNECT in time");
+        }
+    }
+
+    /** Returns false, and reports nothing, if the handshake has ended before. */
+    private boolean failHandshake(@Nullable RefusedConnection refused) {
+        boolean ends = endHandshake();
+        if (ends && refused != null && !router.isStopping()) {
+            router.report(refused);
+        }
+        return ends;
     }
 
     /** Returns false if the handshake has ended before. */
@@ -363,6 +382,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
         if (event == ChannelInputShutdownEvent.INSTANCE) {
             endInput();
         } else if (event instanceof Fault fault) {
+            failHandshake(new RefusedConnection("", ConnectionOrigin.of(channel).address(), RefusedConnects.reasonOf(fault), fault.detail()));
             loop.meters()
                     .closed(channel, Reason.TRANSPORT_ERROR, fault.kind().tag() + ": " + LogText.of(fault.detail()));
             channel.close();
@@ -389,9 +409,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
             inputEnded = true;
             send(LinkFrame.Signal.INPUT_ENDED);
         }
-        if (endHandshake()) {
-            channel.close();
-        }
+        if (failHandshake(Opening.of(channel).clientLeft())) { channel.close(); }
     }
 
     private void abort(Reason reason, String detail) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.front;
 
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import io.netty.channel.ChannelFuture;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -62,6 +63,14 @@ final class Router {
         if (run != null) {
             link.output().send(LinkOutput.NO_STREAM, new LinkFrame.About(run, isStopping()));
         }
+    }
+
+    /** These frames need no credit, so they go only to a gateway that reads.  */
+    void report(RefusedConnection refused) {
+        balancer.links().stream()
+                .filter(link -> link.isAlive() && link.output().backlog() == 0)
+                .findFirst()
+                .ifPresent(link -> link.output().send(LinkOutput.NO_STREAM, new LinkFrame.Refused(refused)));
     }
 
     void unlinked(GatewayLink link) {

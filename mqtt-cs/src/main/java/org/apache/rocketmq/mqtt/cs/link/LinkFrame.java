@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.link;
 
+import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.io.ByteArrayInputStream;
@@ -46,7 +48,8 @@ public sealed interface LinkFrame {
             case Credit.TYPE -> new Credit(in.readInt());
             case Left.TYPE -> new Left(readHandover(in), readBytes(in));
             case About.TYPE -> new About(new Run(readName(in), readName(in), in.readLong()), in.readBoolean());
-            default -> Signal.BY_TYPE.get(type);
+            case Refused.TYPE -> Refused.read(in);
+ default -> Signal.BY_TYPE.get(type);
         };
     }
 
@@ -153,6 +156,25 @@ public sealed interface LinkFrame {
             writePayload(out.writeByte(TYPE), Payload.ofUtf8(run.name()));
             writePayload(out, Payload.ofUtf8(run.version()));
             out.writeLong(run.startedMillis()).writeBoolean(isStopping);
+        }
+    }
+
+    /** A client has not got as far as a stream. Only gateways can list it for operators. */
+    record Refused(RefusedConnection connection) implements LinkFrame {
+        static final int TYPE = 22;
+
+        private static Refused read(ByteBuf in) {
+            String address = readName(in);
+            String tag = readName(in);
+            RefusalReason reason = Arrays.stream(RefusalReason.values()).filter(each -> each.tag().equals(tag)).findFirst().orElse(RefusalReason.PROTOCOL_ERROR);
+            return new Refused(new RefusedConnection("", address, reason, readName(in)));
+        }
+
+        @Override
+        public void write(ByteBuf out) {
+            writePayload(out.writeByte(TYPE), Payload.ofUtf8(connection.address()));
+            writePayload(out, Payload.ofUtf8(connection.reason().tag()));
+            writePayload(out, Payload.ofUtf8(connection.detail()));
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.link;
 
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import io.netty.channel.Channel;
 import java.time.Duration;
 
@@ -16,4 +17,7 @@ public interface StreamAcceptor {
 
     /** Adds the handlers to a channel that has a ticket. Returns false to give it back to the front. */
     boolean acceptMoved(Channel stream);
+
+    /** A front has ended a connection before its first packet. */
+    void refusedAtFront(RefusedConnection connection);
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.net;
 
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import io.netty.channel.Channel;
 import io.netty.channel.WriteBufferWaterMark;
 import java.time.Duration;
@@ -82,7 +83,12 @@ final class StreamPipeline implements StreamAcceptor {
         return accepted;
     }
 
-    private void setUp(Channel stream) {
+    @Override
+ public void refusedAtFront(RefusedConnection connection) {
+ node.observer().refused(connection);
+ }
+
+ private void setUp(Channel stream) {
         stream.config().setWriteBufferWaterMark(waterMark);
         addHandlers.accept(stream);
     }

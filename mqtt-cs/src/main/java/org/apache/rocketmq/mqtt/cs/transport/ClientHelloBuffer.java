@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.transport;
 
+import org.apache.rocketmq.mqtt.cs.Opening;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
@@ -44,7 +45,8 @@ final class ClientHelloBuffer extends ChannelInboundHandlerAdapter {
     }
 
     private void startHandshake(ChannelHandlerContext ctx) {
-        ctx.channel().config().setAutoRead(true);
+        Opening.of(ctx.channel()).reach(Opening.Stage.HANDSHAKE);
+ ctx.channel().config().setAutoRead(true);
         for (Object message = held.poll(); message != null; message = held.poll()) {
             ctx.fireChannelRead(message);
         }

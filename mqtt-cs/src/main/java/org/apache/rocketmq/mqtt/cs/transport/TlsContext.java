@@ -94,7 +94,7 @@ final class TlsContext {
                 .toList();
     }
 
-    /** Creates the handler of one connection. The time-out for the CONNECT includes the handshake. */
+    /** Creates the handler of one connection. The handler that waits for the login limits the time of the handshake. */
     ChannelHandler newHandler() {
         Loaded loaded = files.current();
         return new TlsLibraryChoice(loaded.jdk, loaded.boringSsl, loaded.suitesOfBoringSsl);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.transport;
 
+import org.apache.rocketmq.mqtt.cs.Opening;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -58,8 +59,8 @@ final class TlsResultHandler extends ChannelDuplexHandler {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof SslHandshakeCompletionEvent handshake) {
             if (handshake.isSuccess()) {
-                storeCertificate(ctx);
-            } else {
+                Opening.of(ctx.channel()).reach(Opening.Stage.LOGIN);
+ storeCertificate(ctx); } else {
                 fail(ctx, handshake.cause());
             }
         } else if (event instanceof SslCloseCompletionEvent) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.transport;
 
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.cs.Opening;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code proxy-decoder}, {@code proxy}: read the PROXY protocol header of a load balancer, then leave
+ *   <li>{@code tls-start}, and later {@code http-start}: check the first bytes, then leave
  *   <li>{@code client-hello}: holds the ClientHello until the TLS handshake may start
  *   <li>{@code tls}, {@code tls-result}: TLS and the result of its handshake
  *   <li>{@code tls-records}: keeps the records small
@@ -29,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *       ws-encoder}, {@code ws}
  * </ul>
  *
- * <p>None of them has a time-out: that of the CONNECT covers them all. They report errors of the client as a
+ * <p>None of them has a time-out: that of the CONNECT covers them all, as {@link Opening} extends it. They report errors of the client as a
  * {@link org.apache.rocketmq.mqtt.cs.codec.Fault} event; the last handler of the pipeline then closes the connection.
  * Immutable.
  */
@@ -65,15 +68,20 @@ public record Transport(Listener listener, @Nullable TlsContext tls, int maxPack
     public void addHandlers(ChannelPipeline pipeline, String next, ConnectQueue queue, Supplier<Boundaries> packets) {
         ConnectionOrigin.of(pipeline.channel()).with(listener.tenant()).put(pipeline.channel());
         if (tls != null && !listener.isQuic()) { // QUIC has its own TLS
+            Opening.begin(pipeline.channel(), Objects.requireNonNull(listener.tls()).handshakeTimeout());
+            pipeline.addBefore(next, "tls-start", FirstBytes.ofTls());
             pipeline.addBefore(next, "client-hello", new ClientHelloBuffer(queue));
             pipeline.addBefore(next, "tls", tls.newHandler());
             pipeline.addBefore(next, "tls-result", new TlsResultHandler(tls::checkAgain));
             Boundaries boundaries = listener.webSocketPath() == null ? packets.get() : new WebSocketBoundaries();
             pipeline.addBefore(next, "tls-records", new SmallRecords(boundaries));
-        }
+ } else if (listener.webSocketPath() != null) {
+ Opening.begin(pipeline.channel(), Duration.ZERO);
+ }
         String path = listener.webSocketPath();
         if (path != null) {
-            pipeline.addBefore(next, WebSocketUpgradeHandler.CODEC, WebSocketUpgradeHandler.newCodec());
+            pipeline.addBefore(next, "http-start", FirstBytes.ofWebSocket());
+ pipeline.addBefore(next, WebSocketUpgradeHandler.CODEC, WebSocketUpgradeHandler.newCodec());
             pipeline.addBefore(next, "upgrade", new WebSocketUpgradeHandler(path, maxPacketSize));
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.front;
 
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -85,7 +86,10 @@ final class EchoGateway implements StreamAcceptor, Closeable {
     }
 
     @Override
-    public boolean acceptMoved(Channel stream) {
+ public void refusedAtFront(RefusedConnection connection) {}
+
+ @Override
+ public boolean acceptMoved(Channel stream) {
         FrontConnection connection = (FrontConnection) stream;
         assertThat(Objects.requireNonNull(connection.takeHandover()).ticket().utf8())
                 .isEqualTo("ticket");

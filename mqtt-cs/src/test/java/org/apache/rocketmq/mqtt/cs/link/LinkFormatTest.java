@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.link;
 
+import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -68,6 +70,7 @@ final class LinkFormatTest {
                 Arguments.of(
                         new LinkFrame.About(new Run("n", "2", 258), true),
                         "15 000000016e 0000000132 0000000000000102 01"),
+                Arguments.of(new LinkFrame.Refused(new RefusedConnection("", "::1", RefusalReason.LIMIT, "d")), "16 000000033a3a31 000000056c696d6974 0000000164"),
                 Arguments.of(LinkFrame.Signal.HEARTBEAT, "08"),
                 Arguments.of(LinkFrame.Signal.INPUT_ENDED, "09"),
                 Arguments.of(LinkFrame.Signal.MOVE_IF_EASY, "0a"),

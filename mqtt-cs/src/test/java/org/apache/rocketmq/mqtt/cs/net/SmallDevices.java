@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.net;
 
+import java.time.Duration;
 import static org.apache.rocketmq.mqtt.cs.Bytes.frame;
 import static org.apache.rocketmq.mqtt.cs.Bytes.number;
 import static org.apache.rocketmq.mqtt.cs.Bytes.text;
@@ -41,8 +42,7 @@ final class SmallDevices {
                 TlsSettings.PROTOCOLS,
                 TlsSettings.CIPHERS,
                 library,
-                TlsSettings.DEFAULT_RELOAD,
-                false);
+                TlsSettings.DEFAULT_RELOAD, false, Duration.ofSeconds(30));
     }
 
     /** A subscriber of {@code t/#} gets these messages at once. */

@@ -252,7 +252,7 @@ final class TlsListenerTest extends TlsTestBase {
                             Boundaries::ofMqtt);
         }
         channel.writeInbound(Unpooled.copiedBuffer(connectAs("c", "user", "password")));
-        assertThat(events).containsExactly(new Fault(Fault.Kind.TLS, "not TLS"));
+        assertThat(events).containsExactly(new Fault(Fault.Kind.TLS, "not TLS: the client speaks MQTT, which this listener does not expect"));
         channel.finishAndReleaseAll();
     }
 
