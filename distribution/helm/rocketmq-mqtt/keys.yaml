@@ -32,6 +32,8 @@ mqttQuicPort: plain
 bindAddress: plain
 webSocketPath: plain
 proxyFrom: plain
+proxyCertificateNames: plain
+forwardedFrom: plain
 drainWillDelaySeconds: plain
 moveTimeoutSeconds: plain
 moveAfterEachPacket: plain

@@ -6,7 +6,10 @@ import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +19,14 @@ import org.jspecify.annotations.Nullable;
  * @param certificate verified certificate of the client; null if it has none
  * @param serverName that the client has asked for in the TLS handshake; empty if none
  * @param tenant of the listener
+ * @param certificateName common name of a certificate that a trusted load balancer has verified; empty if none
  */
 public record ConnectionOrigin(
-        String address, @Nullable X509Certificate certificate, String serverName, Tenant tenant) {
+        String address,
+        @Nullable X509Certificate certificate,
+        String serverName,
+        Tenant tenant,
+        String certificateName) {
 
     private static final AttributeKey<ConnectionOrigin> KEY = AttributeKey.valueOf(ConnectionOrigin.class, "origin");
 
@@ -26,16 +34,41 @@ public record ConnectionOrigin(
         this(address, certificate, "", Tenant.DEFAULT);
     }
 
-    public ConnectionOrigin withServerName(String name) {
-        return new ConnectionOrigin(address, certificate, name, tenant);
+    public ConnectionOrigin(String address, @Nullable X509Certificate certificate, String serverName, Tenant tenant) {
+        this(address, certificate, serverName, tenant, "");
     }
 
-    public ConnectionOrigin with(@Nullable X509Certificate verified) {
-        return new ConnectionOrigin(address, verified, serverName, tenant);
+    public boolean hasCertificate() {
+        return certificate != null || !certificateName.isEmpty();
+    }
+
+    public Credentials credentials(
+            ClientId client, @Nullable String user, @Nullable Payload password, Tenant entrance) {
+        return new Credentials(
+                client,
+                user,
+                password,
+                address,
+                certificate,
+                entrance,
+                certificateName.isEmpty() ? null : certificateName);
+    }
+
+    public ConnectionOrigin withAddress(String ofClient) {
+        return new ConnectionOrigin(ofClient, certificate, serverName, tenant, certificateName);
+    }
+
+    public ConnectionOrigin withServerName(String name) {
+        return new ConnectionOrigin(address, certificate, name, tenant, certificateName);
+    }
+
+    /** Has no effect after a load balancer has named the client's certificate, because this is then the balancer's own. */
+    public ConnectionOrigin with(X509Certificate verified) {
+        return certificateName.isEmpty() ? new ConnectionOrigin(address, verified, serverName, tenant) : this;
     }
 
     public ConnectionOrigin with(Tenant ofListener) {
-        return new ConnectionOrigin(address, certificate, serverName, ofListener);
+        return new ConnectionOrigin(address, certificate, serverName, ofListener, certificateName);
     }
 
     /** Returns the address of the socket if no other origin was set. */

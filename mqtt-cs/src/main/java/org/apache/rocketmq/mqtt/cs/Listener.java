@@ -28,10 +28,24 @@ public record Listener(
         @Nullable String webSocketPath,
         List<Network> balancers,
         Tenant tenant,
-        boolean isQuic) {
+        boolean isQuic,
+        ProxyTrust proxyTrust) {
 
     /** Accepts WebSocket requests for every path. */
     public static final String ANY_PATH = "*";
+
+    /** Believes only the addresses in PROXY headers. */
+    public Listener(
+            String name,
+            String host,
+            int port,
+            @Nullable TlsSettings tls,
+            @Nullable String webSocketPath,
+            List<Network> balancers,
+            Tenant tenant,
+            boolean isQuic) {
+        this(name, host, port, tls, webSocketPath, balancers, tenant, isQuic, ProxyTrust.NONE);
+    }
 
     /** For the clients of all tenants. */
     public Listener(
@@ -55,19 +69,23 @@ public record Listener(
     }
 
     public Listener with(TlsSettings settings) {
-        return new Listener(name, host, port, settings, webSocketPath, balancers, tenant, isQuic);
+        return new Listener(name, host, port, settings, webSocketPath, balancers, tenant, isQuic, proxyTrust);
     }
 
     public Listener withWebSocket(String path) {
-        return new Listener(name, host, port, tls, path, balancers, tenant, isQuic);
+        return new Listener(name, host, port, tls, path, balancers, tenant, isQuic, proxyTrust);
     }
 
     public Listener withBalancers(List<Network> networks) {
-        return new Listener(name, host, port, tls, webSocketPath, networks, tenant, isQuic);
+        return new Listener(name, host, port, tls, webSocketPath, networks, tenant, isQuic, proxyTrust);
+    }
+
+    public Listener with(ProxyTrust trust) {
+        return new Listener(name, host, port, tls, webSocketPath, balancers, tenant, isQuic, trust);
     }
 
     public Listener with(Tenant only) {
-        return new Listener(name, host, port, tls, webSocketPath, balancers, only, isQuic);
+        return new Listener(name, host, port, tls, webSocketPath, balancers, only, isQuic, proxyTrust);
     }
 
     /** {@code tcp}, {@code tls}, {@code ws}, {@code wss} or {@code quic}. */

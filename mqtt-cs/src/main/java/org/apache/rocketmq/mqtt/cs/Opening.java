@@ -4,8 +4,8 @@ package org.apache.rocketmq.mqtt.cs;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.time.Duration;
-import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,7 +90,8 @@ public final class Opening {
      */
     public @Nullable RefusedConnection timedOut(boolean hasSent) {
         if (hasSent || stage == Stage.LOGIN) {
-            return refusal(RefusalReason.PROTOCOL_ERROR, "the client has not logged in in time (limit: connectTimeoutMs)");
+            return refusal(
+                    RefusalReason.PROTOCOL_ERROR, "the client has not logged in in time (limit: connectTimeoutMs)");
         }
         String key = handshakeNanos > 0 ? "tlsHandshakeTimeoutMs" : "connectTimeoutMs";
         return inHandshake("the TLS handshake has timed out (limit: " + key + ")");

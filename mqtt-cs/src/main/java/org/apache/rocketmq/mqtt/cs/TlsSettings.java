@@ -28,7 +28,8 @@ public record TlsSettings(
         List<String> ciphers,
         Library library,
         Duration reload,
-        boolean listsAuthorities, Duration handshakeTimeout) {
+        boolean listsAuthorities,
+        Duration handshakeTimeout) {
 
     /** With the defaults for the further settings. Plug-ins may call this constructor. */
     public TlsSettings(

@@ -32,6 +32,11 @@ final class ListenerKeys {
     static final Key<List<Network>> PROXY_FROM = PORTS.key("proxyFrom", "", Syntax.networks())
             .describe(
                     "Load balancers; connections from them must begin with a PROXY protocol header, all others must not.");
+    static final Key<Boolean> PROXY_CERTIFICATE_NAMES = PORTS.key("proxyCertificateNames", "false", Syntax.flag())
+            .describe(
+                    "Whether `auth=x509` accepts the common name of a certificate that such a load balancer has verified.");
+    static final Key<List<Network>> FORWARDED_FROM = PORTS.key("forwardedFrom", "", Syntax.networks())
+            .describe("HTTP proxies whose header `X-Forwarded-For` names the client of a WebSocket.");
     static final Key<Duration> DRAIN_WILL_DELAY = PORTS.key("drainWillDelaySeconds", "0", Syntax.seconds(0, 86_400))
             .describe(
                     "How long the will of a client waits when a stopping gateway or front disconnects it. The shipped `conf/` has 60.");
@@ -72,7 +77,8 @@ final class ListenerKeys {
             .describe(
                     "What encrypts connections; `auto`: BoringSSL, unless clients can have certificates; see docs/guides/tls.md.");
     static final Key<Duration> TLS_HANDSHAKE_TIMEOUT = TLS.key("tlsHandshakeTimeoutMs", "0", Syntax.millis(0, 600_000))
-            .describe("How long a handshake over TCP may take, before `connectTimeoutMs` begins; 0: that time includes it. The shipped `conf/` has 30000.");
+            .describe(
+                    "How long a handshake over TCP may take, before `connectTimeoutMs` begins; 0: that time includes it. The shipped `conf/` has 30000.");
     static final Key<Duration> TLS_RELOAD = TLS.key(
                     "tlsReloadSeconds",
                     Long.toString(TlsSettings.DEFAULT_RELOAD.toSeconds()),

@@ -19,7 +19,9 @@ import org.apache.rocketmq.mqtt.common.http.Urls;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.ProxyTrust;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
+import org.apache.rocketmq.mqtt.cs.auth.X509Authenticator;
 import org.apache.rocketmq.mqtt.cs.quic.QuicTls;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +32,7 @@ final class ListenerSettings {
     private static final Set<String> SCHEMES = Set.of("tcp", "tls", "ws", "wss", "quic", "amqp", "amqps");
     private static final Set<String> ENCRYPTED = Set.of("tls", "wss", "quic", "amqps");
     private static final Set<String> OPTIONS =
-            new TreeSet<>(Set.of("client", "cert", "key", "ca", "crl", "proxy", "tenant"));
+            new TreeSet<>(Set.of("client", "cert", "key", "ca", "crl", "proxy", "certname", "forwarded", "tenant"));
     private static final int HIGHEST_PORT = 65_535;
     private static final int AMQP_PORT_OF_TRIALS = 5_672;
 
@@ -230,11 +232,12 @@ final class ListenerSettings {
     }
 
     private void add(Source source, Listener plain, String scheme, @Nullable String path, Map<String, String> options) {
-        Listener listener = plain.withBalancers(balancers(source, options.get("proxy")))
+        Listener listener = plain.withBalancers(networks(source, options, "proxy", ListenerKeys.PROXY_FROM))
                 .with(tenant(source, options.get("tenant")));
         if (scheme.startsWith("ws")) {
             listener = listener.withWebSocket(path == null ? checked.get(ListenerKeys.WEB_SOCKET_PATH) : path);
         }
+        listener = listener.with(proxyTrust(source, listener, options));
         if (ENCRYPTED.contains(scheme)) {
             TlsSettings tls = tls(source, options);
             if (tls == null) {
@@ -270,9 +273,51 @@ final class ListenerSettings {
         return Listener.quic(plain.name(), plain.host(), plain.port(), tls).with(plain.tenant());
     }
 
-    private List<Network> balancers(Source source, @Nullable String option) {
+    private ProxyTrust proxyTrust(Source source, Listener listener, Map<String, String> options) {
+        List<Network> webProxies = networks(source, options, "forwarded", ListenerKeys.FORWARDED_FROM);
+        boolean isWebSocket = listener.webSocketPath() != null;
+        if (!isWebSocket && options.containsKey("forwarded") && !webProxies.isEmpty()) {
+            checked.fault(
+                    source.key(),
+                    source.part("forwarded") + ": " + options.get("forwarded"),
+                    "none without a WebSocket");
+        }
+        boolean hasBalancers = !listener.balancers().isEmpty();
+        boolean takesNames = hasBalancers && checked.get(ListenerKeys.PROXY_CERTIFICATE_NAMES);
+        String typed = options.get("certname");
+        if (typed != null) {
+            Optional<Boolean> flag = Syntax.flag().parse(typed);
+            takesNames = flag.orElse(false);
+            if (flag.isEmpty() || (takesNames && !hasBalancers)) {
+                checked.fault(
+                        source.key(),
+                        source.part("certname") + ": " + typed,
+                        "false, or true with load balancers in proxy");
+            }
+        }
+        return new ProxyTrust(isWebSocket ? webProxies : List.of(), takesNames);
+    }
+
+    /** A load balancer passes on only the common name of a certificate. */
+    void checkCertificateNames(AccessSettings access) {
+        boolean isEnough = access.methods().stream()
+                .anyMatch(each -> each instanceof AccessSettings.Certificate login
+                        && login.name() == X509Authenticator.Name.CN
+                        && login.tenantPart().isEmpty());
+        if (!isEnough && listeners.stream().anyMatch(each -> each.proxyTrust().takesCertificateNames())) {
+            boolean isKey = checked.get(ListenerKeys.PROXY_CERTIFICATE_NAMES);
+            checked.fault(
+                    isKey ? ListenerKeys.PROXY_CERTIFICATE_NAMES : ListenerKeys.LISTENERS,
+                    isKey ? "true" : "certname: true",
+                    "false, unless auth has x509 with x509Name=cn and x509Tenant=none: a load balancer passes on only the common name");
+        }
+    }
+
+    /** The networks of an option, or else of a key. */
+    private List<Network> networks(Source source, Map<String, String> options, String name, Key<List<Network>> key) {
+        String option = options.get(name);
         if (option == null) {
-            return checked.get(ListenerKeys.PROXY_FROM);
+            return checked.get(key);
         }
         if (option.equalsIgnoreCase("none")) {
             return List.of();
@@ -280,7 +325,7 @@ final class ListenerSettings {
         try {
             return Syntax.split(option, ";").stream().map(Network::parse).toList();
         } catch (IllegalArgumentException e) {
-            checked.fault(source.key(), source.part("proxy") + ": " + e.getMessage());
+            checked.fault(source.key(), source.part(name) + ": " + e.getMessage());
             return List.of();
         }
     }
@@ -301,7 +346,8 @@ final class ListenerSettings {
                         TlsSettings.Library.valueOf(
                                 checked.get(ListenerKeys.TLS_LIBRARY).toUpperCase(Locale.ROOT)),
                         checked.get(ListenerKeys.TLS_RELOAD),
-                        checked.get(ListenerKeys.TLS_LIST_AUTHORITIES), checked.get(ListenerKeys.TLS_HANDSHAKE_TIMEOUT));
+                        checked.get(ListenerKeys.TLS_LIST_AUTHORITIES),
+                        checked.get(ListenerKeys.TLS_HANDSHAKE_TIMEOUT));
     }
 
     /** Null if clients have no certificates, or after a fault. */

@@ -213,6 +213,7 @@ public record Settings(
                 isTrial && fronts.isPresent() ? AccessSettings.ofTrialWithFront(checked) : AccessSettings.of(checked);
         Optional<PeerSettings> peers = ClusterSettings.of(checked);
         ListenerSettings listeners = ListenerSettings.of(checked);
+        listeners.checkCertificateNames(access);
         SecretFiles.check(checked, privateKeys(listeners.all()));
         AclChoice acl = AclChoice.of(checked);
         DeviceSettings devices = DeviceSettings.of(checked);

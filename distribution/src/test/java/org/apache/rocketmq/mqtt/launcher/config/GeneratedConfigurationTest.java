@@ -32,7 +32,7 @@ final class GeneratedConfigurationTest {
             Map.entry(RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES, "1000000"),
             Map.entry(ClusterKeys.REFUSE_EXAMPLE_SECRETS, "true"),
             Map.entry(ListenerKeys.TLS_LIST_AUTHORITIES, "false"),
-Map.entry(ListenerKeys.TLS_HANDSHAKE_TIMEOUT, "30000"),
+            Map.entry(ListenerKeys.TLS_HANDSHAKE_TIMEOUT, "30000"),
             Map.entry(ListenerKeys.DRAIN_WILL_DELAY, "60"),
             Map.entry(AclKeys.OTHER_TOPICS, "closedIfNew"));
 
@@ -123,7 +123,7 @@ Map.entry(ListenerKeys.TLS_HANDSHAKE_TIMEOUT, "30000"),
                         "otherTopics",
                         "maxNumberedTopics",
                         "refuseExampleSecrets",
-"tlsHandshakeTimeoutMs",
+                        "tlsHandshakeTimeoutMs",
                         "drainWillDelaySeconds");
     }
 

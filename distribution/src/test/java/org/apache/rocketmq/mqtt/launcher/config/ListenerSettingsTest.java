@@ -14,6 +14,7 @@ import java.util.Objects;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.ProxyTrust;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,40 @@ final class ListenerSettingsTest {
                 .singleElement()
                 .asString()
                 .contains("plant: tenant: not a name");
+    }
+
+    @Test
+    void eachKindOfTrustInProxiesHasItsOwnSetting() {
+        Map<String, String> balanced =
+                Map.of("MQTT_PROXY_FROM", "10.0.0.1", "MQTT_MQTT_WS_PORT", "8888", "MQTT_AUTH", "x509");
+        assertThat(listeners(balanced)).extracting(Listener::proxyTrust).containsOnly(ProxyTrust.NONE);
+
+        assertThat(
+                        listeners(
+                                balanced,
+                                Map.of(
+                                        "MQTT_FORWARDED_FROM",
+                                        "10.0.0.2",
+                                        "MQTT_PROXY_CERTIFICATE_NAMES",
+                                        "true",
+                                        "MQTT_LISTENERS",
+                                        "a=ws://127.0.0.1:1?forwarded=none&certname=false,b=ws://127.0.0.1:2?forwarded=10.0.0.3&proxy=none")))
+                .extracting(Listener::proxyTrust)
+                .containsExactly(
+                        new ProxyTrust(List.of(), true),
+                        new ProxyTrust(List.of(Network.parse("10.0.0.2")), true),
+                        ProxyTrust.NONE,
+                        new ProxyTrust(List.of(Network.parse("10.0.0.3")), false));
+    }
+
+    @Test
+    void refusesNamesFromALoadBalancerIfLoginsNeedMore() {
+        Map<String, String> named =
+                Map.of("MQTT_PROXY_FROM", "10.0.0.1", "MQTT_PROXY_CERTIFICATE_NAMES", "true", "MQTT_AUTH", "x509");
+        for (Map<String, String> more : List.of(
+                Map.of("MQTT_X509_NAME", "dns"), Map.of("MQTT_X509_TENANT", "ou"), Map.of("MQTT_AUTH", "anonymous"))) {
+            assertThat(faults(named, more)).singleElement().asString().contains("passes on only the common name");
+        }
     }
 
     @Test
@@ -205,7 +240,7 @@ final class ListenerSettingsTest {
                 "a=tcp://no.such.host.invalid:1|not no.such.host.invalid",
                 "mqtt=tcp://127.0.0.1:1|a name of its own, not mqtt once more",
                 "a=tcp://127.0.0.1:1/mqtt|no path without a WebSocket, not /mqtt",
-                "a=tcp://127.0.0.1:1?x=y|of ca, cert, client, crl, key, proxy, tenant, not x=y",
+                "a=tcp://127.0.0.1:1?x=y|of ca, cert, certname, client, crl, forwarded, key, proxy, tenant, not x=y",
                 "a=tcp://127.0.0.1:1?proxy=none&proxy=none|not proxy=none",
                 "a=tcp://127.0.0.1:1?proxy=10.0.0.1/8|MQTT_LISTENERS: a: proxy: network: 10.0.0.1/8 (expected: no bit set",
                 "a=tls://127.0.0.1:1?client=perhaps|client: perhaps (expected: none or optional or required)",

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.codec;
 
-import org.apache.rocketmq.mqtt.cs.codec.KnownProtocol;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.impl.AMQImpl;
 import com.rabbitmq.client.impl.Method;
@@ -14,6 +13,7 @@ import java.util.Map;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.cs.codec.InboundDecoder;
 import org.apache.rocketmq.mqtt.cs.codec.IncompletePackets;
+import org.apache.rocketmq.mqtt.cs.codec.KnownProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -144,7 +144,9 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
         } else if (input == FrameDecoder.Greeting.AMQP_0_9_1) {
             greet();
         } else if (input instanceof FrameDecoder.OtherProtocol other) {
-            login.violated(new Fault(Fault.Kind.MALFORMED, Objects.requireNonNullElse(other.mistake(), "another protocol (expected: " + PROTOCOL + ")")));
+            login.violated(new Fault(
+                    Fault.Kind.MALFORMED,
+                    Objects.requireNonNullElse(other.mistake(), "another protocol (expected: " + PROTOCOL + ")")));
             writer.sendProtocolHeader();
             close();
         } else {
@@ -162,7 +164,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
                 "Java",
                 "capabilities",
                 CAPABILITIES);
-        String mechanisms = ClientHello.mechanisms(ConnectionOrigin.of(socket).certificate() != null);
+        String mechanisms = ClientHello.mechanisms(ConnectionOrigin.of(socket).hasCertificate());
         writer.send(
                 0,
                 new Connection.Start(
@@ -346,7 +348,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         timeout.cancel(false);
- login.clientLeft();
+        login.clientLeft();
     }
 
     @Override

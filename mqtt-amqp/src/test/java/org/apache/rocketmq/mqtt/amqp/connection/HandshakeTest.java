@@ -125,7 +125,8 @@ final class HandshakeTest extends WireTestBase {
 
         assertThat(slow).noneMatch(WireClient::isOpen);
         assertThat(connected.isOpen()).isTrue();
-        assertThat(gateway.fakes.meters.count("mqtt_connects", "result", "timed_out")).isEqualTo(2);
+        assertThat(gateway.fakes.meters.count("mqtt_connects", "result", "timed_out"))
+                .isEqualTo(2);
     }
 
     @Test

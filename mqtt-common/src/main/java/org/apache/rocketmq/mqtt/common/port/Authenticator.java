@@ -134,6 +134,8 @@ public interface Authenticator {
      * @param certificate verified by TLS; null if the client sent none
      * @param tenant that the listener, the TLS server name or the virtual host names, or else the default one. Any client
      *     can choose it, so it proves nothing
+     * @param certificateName common name of a certificate that a trusted load balancer has verified; null if it has
+     *     named none. With a name, {@code certificate} is null
      */
     record Credentials(
             ClientId client,
@@ -141,7 +143,18 @@ public interface Authenticator {
             @Nullable Payload password,
             String remoteAddress,
             @Nullable X509Certificate certificate,
-            Tenant tenant) {
+            Tenant tenant,
+            @Nullable String certificateName) {
+
+        public Credentials(
+                ClientId client,
+                @Nullable String username,
+                @Nullable Payload password,
+                String remoteAddress,
+                @Nullable X509Certificate certificate,
+                Tenant tenant) {
+            this(client, username, password, remoteAddress, certificate, tenant, null);
+        }
 
         public Credentials(
                 ClientId client,

@@ -58,9 +58,24 @@ public record X509Authenticator(Name name, As as, String tenantPart, InstantSour
 
     @Override
     public CompletionStage<Verdict> authenticate(Credentials credentials) {
+        String named = credentials.certificateName();
+        if (named != null) {
+            return CompletableFuture.completedStage(verdict(named, credentials));
+        }
         X509Certificate certificate = credentials.certificate();
         return CompletableFuture.completedStage(
                 certificate == null ? new Abstained() : verdict(certificate, credentials));
+    }
+
+    /** A front does not know how its gateways read certificates, so they check here too that the name is enough. */
+    private Verdict verdict(String commonName, Credentials credentials) {
+        if (name != Name.CN || !tenantPart.isEmpty() || ClientId.fault(commonName) != null) {
+            return refused(
+                    credentials,
+                    RefusalReason.CERTIFICATE_INVALID,
+                    "the common name from the load balancer is not valid, or not enough");
+        }
+        return new Accepted(commonName, as == As.CLIENT ? new ClientId(commonName) : null, null);
     }
 
     private Verdict verdict(X509Certificate certificate, Credentials credentials) {

@@ -25,7 +25,8 @@ public enum KnownProtocol {
 
     /** Names the mistake of a client that begins with another known protocol; null for other bytes. Reads nothing. */
     public @Nullable String mistakeIn(ByteBuf first) {
-        String start = first.toString(first.readerIndex(), Math.min(first.readableBytes(), LONGEST_START), StandardCharsets.ISO_8859_1);
+        String start = first.toString(
+                first.readerIndex(), Math.min(first.readableBytes(), LONGEST_START), StandardCharsets.ISO_8859_1);
         for (KnownProtocol spoken : values()) {
             if (spoken != this && spoken.starts.stream().anyMatch(start::startsWith)) {
                 return "not " + this + ": the client speaks " + spoken + ", which this listener does not expect";

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.connect;
 
-import org.apache.rocketmq.mqtt.cs.Opening;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -32,6 +31,7 @@ import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
+import org.apache.rocketmq.mqtt.cs.Opening;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.access.Refusal;
@@ -197,13 +197,8 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         if (isDenied(tenants.beforeLogin(id, connect.login().username()))) {
             return;
         }
-        Credentials credentials = new Credentials(
-                id,
-                connect.login().username(),
-                connect.login().password(),
-                origin.address(),
-                origin.certificate(),
-                entrance);
+        Credentials credentials = origin.credentials(
+                id, connect.login().username(), connect.login().password(), entrance);
         PendingLogin pending = loginOf(connect, credentials);
         login = pending;
         ticket.await(Step.LOGIN, () -> {

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.connect;
 
-import java.time.Duration;
-import org.apache.rocketmq.mqtt.cs.Opening;
 import io.netty.channel.Channel;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import org.apache.rocketmq.mqtt.common.internal.access.QueuingAuthenticator;
@@ -22,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.LogText;
+import org.apache.rocketmq.mqtt.cs.Opening;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
@@ -129,13 +129,8 @@ public final class ServiceLogin {
             then.unavailable(limit.tag());
             return;
         }
-        Authenticator.Credentials credentials = new Authenticator.Credentials(
-                requested,
-                user,
-                password,
-                address(),
-                ConnectionOrigin.of(channel).certificate(),
-                entrance);
+        Authenticator.Credentials credentials =
+                ConnectionOrigin.of(channel).credentials(requested, user, password, entrance);
         PendingLogin attempt = new PendingLogin(
                 null,
                 intended,

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.front;
 
-import org.apache.rocketmq.mqtt.cs.connect.RefusedConnects;
-import org.apache.rocketmq.mqtt.cs.Opening;
-import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -16,10 +13,13 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.LogText;
+import org.apache.rocketmq.mqtt.cs.Opening;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
+import org.apache.rocketmq.mqtt.cs.connect.RefusedConnects;
 import org.apache.rocketmq.mqtt.cs.front.FrontMeters.Reason;
 import org.apache.rocketmq.mqtt.cs.link.LinkFrame;
 import org.apache.rocketmq.mqtt.cs.link.LinkOutput;
@@ -92,12 +92,14 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         loop.meters().connections.up();
-        handshakeTimer = loop.executor().schedule(this::timedOut, loop.connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        handshakeTimer =
+                loop.executor().schedule(this::timedOut, loop.connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void timedOut() {
         Opening opening = Opening.of(channel);
-        long left = opening.nanosLeft(loop.connectTimeout(), () -> loop.limiter().connected(channel));
+        long left =
+                opening.nanosLeft(loop.connectTimeout(), () -> loop.limiter().connected(channel));
         if (left > 0) {
             handshakeTimer = loop.executor().schedule(this::timedOut, left, TimeUnit.NANOSECONDS);
         } else {
@@ -382,7 +384,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
         if (event == ChannelInputShutdownEvent.INSTANCE) {
             endInput();
         } else if (event instanceof Fault fault) {
-            failHandshake(new RefusedConnection("", ConnectionOrigin.of(channel).address(), RefusedConnects.reasonOf(fault), fault.detail()));
+            failHandshake(new RefusedConnection(
+                    "", ConnectionOrigin.of(channel).address(), RefusedConnects.reasonOf(fault), fault.detail()));
             loop.meters()
                     .closed(channel, Reason.TRANSPORT_ERROR, fault.kind().tag() + ": " + LogText.of(fault.detail()));
             channel.close();
@@ -409,7 +412,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
             inputEnded = true;
             send(LinkFrame.Signal.INPUT_ENDED);
         }
-        if (failHandshake(Opening.of(channel).clientLeft())) { channel.close(); }
+        if (failHandshake(Opening.of(channel).clientLeft())) {
+            channel.close();
+        }
     }
 
     private void abort(Reason reason, String detail) {

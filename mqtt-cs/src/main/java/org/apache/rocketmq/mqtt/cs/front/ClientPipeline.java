@@ -41,10 +41,16 @@ final class ClientPipeline extends ChannelInitializer<Channel> {
     }
 
     private boolean acceptAddress(Channel channel, FrontLoop loop) {
-        boolean accepted = loop.limiter()
-                .acceptAddress(channel, ConnectionOrigin.of(channel).address());
+        boolean accepted = transport.isFromWebProxy(channel)
+                || loop.limiter()
+                        .acceptAddress(channel, ConnectionOrigin.of(channel).address());
         if (accepted) {
-            transport.addHandlers(channel.pipeline(), CLIENT, loop.handshakes(), Boundaries::ofMqtt);
+            transport.addHandlers(
+                    channel.pipeline(),
+                    CLIENT,
+                    loop.handshakes(),
+                    Boundaries::ofMqtt,
+                    address -> loop.limiter().acceptAddress(channel, address));
         }
         return accepted;
     }

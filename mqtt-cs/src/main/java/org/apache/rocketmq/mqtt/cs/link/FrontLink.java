@@ -76,9 +76,9 @@ final class FrontLink extends LinkHandler {
             open(id, open);
         } else if (frame instanceof LinkFrame.About about) {
             status().identify(about.run(), about.isStopping());
- } else if (frame instanceof LinkFrame.Refused refused) {
- gateway.refusedAtFront(refused.connection());
- }
+        } else if (frame instanceof LinkFrame.Refused refused) {
+            gateway.refusedAtFront(refused.connection());
+        }
     }
 
     private LinkedFronts.Entry status() {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.link;
 
-import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
-import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.io.ByteArrayInputStream;
@@ -17,6 +15,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Run;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
@@ -49,7 +49,7 @@ public sealed interface LinkFrame {
             case Left.TYPE -> new Left(readHandover(in), readBytes(in));
             case About.TYPE -> new About(new Run(readName(in), readName(in), in.readLong()), in.readBoolean());
             case Refused.TYPE -> Refused.read(in);
- default -> Signal.BY_TYPE.get(type);
+            default -> Signal.BY_TYPE.get(type);
         };
     }
 
@@ -166,7 +166,10 @@ public sealed interface LinkFrame {
         private static Refused read(ByteBuf in) {
             String address = readName(in);
             String tag = readName(in);
-            RefusalReason reason = Arrays.stream(RefusalReason.values()).filter(each -> each.tag().equals(tag)).findFirst().orElse(RefusalReason.PROTOCOL_ERROR);
+            RefusalReason reason = Arrays.stream(RefusalReason.values())
+                    .filter(each -> each.tag().equals(tag))
+                    .findFirst()
+                    .orElse(RefusalReason.PROTOCOL_ERROR);
             return new Refused(new RefusedConnection("", address, reason, readName(in)));
         }
 
@@ -234,8 +237,14 @@ public sealed interface LinkFrame {
      * @param certificate in DER; empty if the client has none
      * @param serverName of the TLS handshake; empty if none
      * @param tenant of the front's listener
+     * @param certificateName from the header of a load balancer; left out if it is empty
      */
-    record Source(int port, String address, Payload certificate, String serverName, Tenant tenant) {
+    record Source(
+            int port, String address, Payload certificate, String serverName, Tenant tenant, String certificateName) {
+
+        public Source(int port, String address, Payload certificate, String serverName, Tenant tenant) {
+            this(port, address, certificate, serverName, tenant, "");
+        }
 
         public static Source of(int port, ConnectionOrigin origin) {
             X509Certificate shown = origin.certificate();
@@ -245,7 +254,8 @@ public sealed interface LinkFrame {
                         origin.address(),
                         shown == null ? Payload.EMPTY : Payload.of(shown.getEncoded()),
                         origin.serverName(),
-                        origin.tenant());
+                        origin.tenant(),
+                        origin.certificateName());
             } catch (CertificateEncodingException e) {
                 throw new IllegalStateException("a verified certificate has no encoding", e);
             }
@@ -253,7 +263,7 @@ public sealed interface LinkFrame {
 
         ConnectionOrigin origin() throws CertificateException {
             if (certificate.isEmpty()) {
-                return new ConnectionOrigin(address, null, serverName, tenant);
+                return new ConnectionOrigin(address, null, serverName, tenant, certificateName);
             }
             InputStream der = new ByteArrayInputStream(certificate.bytes());
             return new ConnectionOrigin(
@@ -273,7 +283,7 @@ public sealed interface LinkFrame {
         }
 
         private boolean hasEntrance() {
-            return !serverName.isEmpty() || !tenant.isDefault();
+            return !serverName.isEmpty() || !tenant.isDefault() || !certificateName.isEmpty();
         }
 
         /** Fronts of earlier releases leave these fields out. */
@@ -284,7 +294,8 @@ public sealed interface LinkFrame {
                             address,
                             certificate,
                             readPayload(in).utf8(),
-                            new Tenant(readPayload(in).utf8()))
+                            new Tenant(readPayload(in).utf8()),
+                            in.isReadable(Integer.BYTES) ? readPayload(in).utf8() : "")
                     : this;
         }
 
@@ -292,6 +303,9 @@ public sealed interface LinkFrame {
             if (hasEntrance()) {
                 writePayload(out, Payload.ofUtf8(serverName));
                 writePayload(out, Payload.ofUtf8(tenant.name()));
+            }
+            if (!certificateName.isEmpty()) {
+                writePayload(out, Payload.ofUtf8(certificateName));
             }
         }
     }

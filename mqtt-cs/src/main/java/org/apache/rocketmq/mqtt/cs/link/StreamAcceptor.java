@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.link;
 
-import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import io.netty.channel.Channel;
 import java.time.Duration;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 
 /** The gateway, as its links see it. Called on their event loops. */
 public interface StreamAcceptor {

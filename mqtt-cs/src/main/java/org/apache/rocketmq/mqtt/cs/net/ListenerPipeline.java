@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.cs.net;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelPipeline;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.EventExecutor;
@@ -61,24 +60,33 @@ final class ListenerPipeline extends ChannelInitializer<Channel> {
             return;
         }
         protocol.addHandlers(channel, loop, meters);
-        ChannelPipeline pipeline = channel.pipeline();
+
         if (isAddressKnown) {
-            transport.addHandlers(pipeline, Protocol.DECODER, loop.connects(), protocol::newBoundaries);
+            addTransport(channel, loop);
         } else {
-            transport.addProxyProtocol(pipeline, Protocol.DECODER, origin -> {
+            transport.addProxyProtocol(channel.pipeline(), Protocol.DECODER, origin -> {
                 boolean accepted = acceptAddress(channel, origin, node);
                 if (accepted) {
-                    transport.addHandlers(pipeline, Protocol.DECODER, loop.connects(), protocol::newBoundaries);
+                    addTransport(channel, loop);
                 }
                 return accepted;
             });
         }
     }
 
+    private void addTransport(Channel channel, EventLoopServices loop) {
+        transport.addHandlers(
+                channel.pipeline(),
+                Protocol.DECODER,
+                loop.connects(),
+                protocol::newBoundaries,
+                address -> loop.node().connectionLimiter().acceptAddress(channel, address));
+    }
+
     /** Counts a connection when its client's address is known; returns false if the limiter has closed it. */
-    private static boolean acceptAddress(Channel channel, ConnectionOrigin origin, NodeServices node) {
+    private boolean acceptAddress(Channel channel, ConnectionOrigin origin, NodeServices node) {
         origin.put(channel);
-        return node.connectionLimiter().acceptAddress(channel, origin.address());
+        return transport.isFromWebProxy(channel) || node.connectionLimiter().acceptAddress(channel, origin.address());
     }
 
     /** The {@link Protocol} MQTT. The session's handler replaces the {@link ConnectHandler} later. */

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.net;
 
-import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import io.netty.channel.Channel;
 import io.netty.channel.WriteBufferWaterMark;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
 import org.apache.rocketmq.mqtt.cs.link.Availability;
@@ -84,11 +84,11 @@ final class StreamPipeline implements StreamAcceptor {
     }
 
     @Override
- public void refusedAtFront(RefusedConnection connection) {
- node.observer().refused(connection);
- }
+    public void refusedAtFront(RefusedConnection connection) {
+        node.observer().refused(connection);
+    }
 
- private void setUp(Channel stream) {
+    private void setUp(Channel stream) {
         stream.config().setWriteBufferWaterMark(waterMark);
         addHandlers.accept(stream);
     }

@@ -194,13 +194,7 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
         Ticket.Login login = ticket.login();
         ConnectionOrigin origin = ConnectionOrigin.of(channel);
         ClientId id = ticket.claim().client();
-        Credentials credentials = new Credentials(
-                Tenant.local(id),
-                Tenant.local(login.user()),
-                null,
-                origin.address(),
-                origin.certificate(),
-                Tenant.of(id));
+        Credentials credentials = origin.credentials(Tenant.local(id), Tenant.local(login.user()), null, Tenant.of(id));
         Authenticator authenticator = node.ports().authenticator();
         String method = login.method();
         SessionOwner connection = owner; // the session must not keep this handler and its ticket

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.transport;
 
-import org.apache.rocketmq.mqtt.cs.Opening;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
@@ -9,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.ConnectQueue.Step;
+import org.apache.rocketmq.mqtt.cs.Opening;
 
 /**
  * Holds a client's first bytes, its TLS ClientHello, and stops reading until the {@link ConnectQueue} starts the
@@ -46,7 +46,7 @@ final class ClientHelloBuffer extends ChannelInboundHandlerAdapter {
 
     private void startHandshake(ChannelHandlerContext ctx) {
         Opening.of(ctx.channel()).reach(Opening.Stage.HANDSHAKE);
- ctx.channel().config().setAutoRead(true);
+        ctx.channel().config().setAutoRead(true);
         for (Object message = held.poll(); message != null; message = held.poll()) {
             ctx.fireChannelRead(message);
         }

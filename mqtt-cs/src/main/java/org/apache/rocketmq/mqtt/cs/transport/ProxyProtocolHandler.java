@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.transport;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
@@ -11,11 +12,15 @@ import io.netty.handler.codec.haproxy.HAProxyMessage;
 import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
 import io.netty.handler.codec.haproxy.HAProxyProtocolException;
 import io.netty.handler.codec.haproxy.HAProxyProxiedProtocol;
+import io.netty.handler.codec.haproxy.HAProxySSLTLV;
 import io.netty.handler.codec.haproxy.HAProxyTLV;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
@@ -32,10 +37,12 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
 
     private static final int MAX_SERVER_NAME = 255;
 
+    private final boolean takesCertificateNames;
     private final Predicate<ConnectionOrigin> onOrigin;
     private boolean failed;
 
-    ProxyProtocolHandler(Predicate<ConnectionOrigin> onOrigin) {
+    ProxyProtocolHandler(boolean takesCertificateNames, Predicate<ConnectionOrigin> onOrigin) {
+        this.takesCertificateNames = takesCertificateNames;
         this.onOrigin = onOrigin;
     }
 
@@ -99,8 +106,25 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
                 .orElse("");
     }
 
+    /** The common name of a certificate that the balancer has verified; empty if there is none. */
+    private static String certificateNameIn(HAProxyMessage header) {
+        List<String> names = header.tlvs().stream()
+                .filter(field -> field instanceof HAProxySSLTLV tls && hasVerifiedCertificate(tls))
+                .flatMap(field -> ((HAProxySSLTLV) field).encapsulatedTLVs().stream())
+                .filter(field -> field.type() == HAProxyTLV.Type.PP2_TYPE_SSL_CN)
+                .map(field -> Objects.requireNonNullElse(PlainText.ofUtf8(ByteBufUtil.getBytes(field.content())), ""))
+                .toList();
+        return names.size() == 1 ? names.get(0) : "";
+    }
+
+    /** The result of the verification is 0 also for a client without a certificate. */
+    private static boolean hasVerifiedCertificate(HAProxySSLTLV tls) {
+        return tls.isPP2ClientSSL() && (tls.isPP2ClientCertConn() || tls.isPP2ClientCertSess()) && tls.verify() == 0;
+    }
+
     private void useAddress(ChannelHandlerContext ctx, String address, HAProxyMessage header) {
-        if (onOrigin.test(new ConnectionOrigin(address, null, serverNameIn(header), Tenant.DEFAULT))) {
+        String name = takesCertificateNames ? certificateNameIn(header) : "";
+        if (onOrigin.test(new ConnectionOrigin(address, null, serverNameIn(header), Tenant.DEFAULT, name))) {
             ctx.pipeline().remove(this);
         } else {
             failed = true;

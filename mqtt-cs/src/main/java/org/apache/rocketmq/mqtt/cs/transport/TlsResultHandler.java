@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.transport;
 
-import org.apache.rocketmq.mqtt.cs.Opening;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -24,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
+import org.apache.rocketmq.mqtt.cs.Opening;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +60,8 @@ final class TlsResultHandler extends ChannelDuplexHandler {
         if (event instanceof SslHandshakeCompletionEvent handshake) {
             if (handshake.isSuccess()) {
                 Opening.of(ctx.channel()).reach(Opening.Stage.LOGIN);
- storeCertificate(ctx); } else {
+                storeCertificate(ctx);
+            } else {
                 fail(ctx, handshake.cause());
             }
         } else if (event instanceof SslCloseCompletionEvent) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.transport;
 
-import java.time.Duration;
-import org.apache.rocketmq.mqtt.cs.Opening;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http.HttpRequest;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.cs.Opening;
 import org.apache.rocketmq.mqtt.cs.quic.QuicListener;
 import org.jspecify.annotations.Nullable;
 
@@ -57,32 +58,66 @@ public record Transport(Listener listener, @Nullable TlsContext tls, int maxPack
      */
     public void addProxyProtocol(ChannelPipeline pipeline, String next, Predicate<ConnectionOrigin> onOrigin) {
         pipeline.addBefore(next, "proxy-decoder", new ProxyProtocolHandler.Decoder());
-        pipeline.addBefore(next, "proxy", new ProxyProtocolHandler(onOrigin));
+        pipeline.addBefore(
+                next, "proxy", new ProxyProtocolHandler(listener.proxyTrust().takesCertificateNames(), onOrigin));
     }
 
     /**
      * Notes the listener's tenant in the origin, and adds the handlers for TLS and WebSocket before the named one.
      *
      * @param packets of the protocol that the client speaks
+     * @param onForwarded gets the client's address once if the connection {@linkplain #isFromWebProxy is from a web
+     *     proxy}; if it returns false, nothing more is passed on
      */
-    public void addHandlers(ChannelPipeline pipeline, String next, ConnectQueue queue, Supplier<Boundaries> packets) {
+    public void addHandlers(
+            ChannelPipeline pipeline,
+            String next,
+            ConnectQueue queue,
+            Supplier<Boundaries> packets,
+            Predicate<String> onForwarded) {
         ConnectionOrigin.of(pipeline.channel()).with(listener.tenant()).put(pipeline.channel());
         if (tls != null && !listener.isQuic()) { // QUIC has its own TLS
-            Opening.begin(pipeline.channel(), Objects.requireNonNull(listener.tls()).handshakeTimeout());
+            Opening.begin(
+                    pipeline.channel(), Objects.requireNonNull(listener.tls()).handshakeTimeout());
             pipeline.addBefore(next, "tls-start", FirstBytes.ofTls());
             pipeline.addBefore(next, "client-hello", new ClientHelloBuffer(queue));
             pipeline.addBefore(next, "tls", tls.newHandler());
             pipeline.addBefore(next, "tls-result", new TlsResultHandler(tls::checkAgain));
             Boundaries boundaries = listener.webSocketPath() == null ? packets.get() : new WebSocketBoundaries();
             pipeline.addBefore(next, "tls-records", new SmallRecords(boundaries));
- } else if (listener.webSocketPath() != null) {
- Opening.begin(pipeline.channel(), Duration.ZERO);
- }
+        } else if (listener.webSocketPath() != null) {
+            Opening.begin(pipeline.channel(), Duration.ZERO);
+        }
         String path = listener.webSocketPath();
         if (path != null) {
             pipeline.addBefore(next, "http-start", FirstBytes.ofWebSocket());
- pipeline.addBefore(next, WebSocketUpgradeHandler.CODEC, WebSocketUpgradeHandler.newCodec());
-            pipeline.addBefore(next, "upgrade", new WebSocketUpgradeHandler(path, maxPacketSize));
+            pipeline.addBefore(next, WebSocketUpgradeHandler.CODEC, WebSocketUpgradeHandler.newCodec());
+            pipeline.addBefore(
+                    next,
+                    "upgrade",
+                    new WebSocketUpgradeHandler(
+                            path, maxPacketSize, request -> admits(pipeline.channel(), request, onForwarded)));
         }
+    }
+
+    /** Whether only the HTTP request of a connection will tell its client's address. */
+    public boolean isFromWebProxy(Channel channel) {
+        return listener.webSocketPath() != null
+                && forwardedFor().isProxy(ConnectionOrigin.of(channel).address());
+    }
+
+    private boolean admits(Channel channel, HttpRequest request, Predicate<String> onForwarded) {
+        if (!isFromWebProxy(channel)) {
+            return true;
+        }
+        ConnectionOrigin proxy = ConnectionOrigin.of(channel);
+        String client =
+                forwardedFor().clientOf(proxy.address(), request.headers().getAll(ForwardedFor.HEADER));
+        proxy.withAddress(client).put(channel);
+        return onForwarded.test(client);
+    }
+
+    private ForwardedFor forwardedFor() {
+        return new ForwardedFor(listener.proxyTrust().webProxies());
     }
 }

@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.websocketx.WebSocket13FrameEncoder;
 import io.netty.util.ReferenceCountUtil;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 
 /**
@@ -32,6 +33,7 @@ final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter {
 
     private final String path;
     private final int maxPacketSize;
+    private final Predicate<HttpRequest> admits;
     private State state = State.REQUEST;
 
     private enum State {
@@ -42,7 +44,9 @@ final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter {
         DONE
     }
 
-    WebSocketUpgradeHandler(String path, int maxPacketSize) {
+    /** @param admits sees the request first; if it returns false, it has closed the connection */
+    WebSocketUpgradeHandler(String path, int maxPacketSize, Predicate<HttpRequest> admits) {
+        this.admits = admits;
         this.path = path;
         this.maxPacketSize = maxPacketSize;
     }
@@ -56,7 +60,10 @@ final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         try {
             if (state == State.REQUEST && message instanceof HttpRequest request) {
-                answer(ctx, WebSocketHandshake.answer(request, path));
+                state = State.DONE;
+                if (admits.test(request)) {
+                    answer(ctx, WebSocketHandshake.answer(request, path));
+                }
             } else if (state == State.ACCEPTED && message instanceof LastHttpContent) {
                 state = State.DONE;
                 replaceHandlers(ctx.pipeline(), ctx.name());
@@ -73,7 +80,6 @@ final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter {
         if (status.equals(HttpResponseStatus.SWITCHING_PROTOCOLS)) {
             state = State.ACCEPTED;
         } else {
-            state = State.DONE;
             ctx.fireUserEventTriggered(new Fault(Fault.Kind.WEBSOCKET, "request refused: " + status));
         }
     }

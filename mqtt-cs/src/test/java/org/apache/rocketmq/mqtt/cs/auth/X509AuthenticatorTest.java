@@ -17,7 +17,9 @@ import java.util.List;
 import javax.security.auth.x500.X500Principal;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
+import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
 import org.apache.rocketmq.mqtt.cs.auth.X509Authenticator.As;
 import org.apache.rocketmq.mqtt.cs.auth.X509Authenticator.Name;
@@ -41,6 +43,18 @@ final class X509AuthenticatorTest {
         when(certificate.getSubjectAlternativeNames()).thenReturn(names);
         when(certificate.getNotAfter()).thenReturn(Date.from(END));
         return verdict(new X509Authenticator(name, As.USER, "", Host.system()), by("c", certificate));
+    }
+
+    @Test
+    void acceptsTheNameFromALoadBalancerOnlyIfItIsEnough() {
+        Credentials named = new Credentials(new ClientId("c"), null, null, "192.0.2.1", null, Tenant.DEFAULT, "pump");
+
+        assertThat(verdict(new X509Authenticator(Name.CN, As.CLIENT, "", Host.system()), named))
+                .isEqualTo(new Accepted("pump", new ClientId("pump"), null));
+        assertThat(verdict(new X509Authenticator(Name.DNS, As.USER, "", Host.system()), named))
+                .isEqualTo(NOT_AUTHORIZED);
+        assertThat(verdict(new X509Authenticator(Name.CN, As.USER, "OU", Host.system()), named))
+                .isEqualTo(NOT_AUTHORIZED);
     }
 
     @Test

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.front;
 
-import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -21,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
@@ -86,10 +86,10 @@ final class EchoGateway implements StreamAcceptor, Closeable {
     }
 
     @Override
- public void refusedAtFront(RefusedConnection connection) {}
+    public void refusedAtFront(RefusedConnection connection) {}
 
- @Override
- public boolean acceptMoved(Channel stream) {
+    @Override
+    public boolean acceptMoved(Channel stream) {
         FrontConnection connection = (FrontConnection) stream;
         assertThat(Objects.requireNonNull(connection.takeHandover()).ticket().utf8())
                 .isEqualTo("ticket");

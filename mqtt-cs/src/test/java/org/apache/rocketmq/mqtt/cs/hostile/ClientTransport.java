@@ -60,7 +60,8 @@ enum ClientTransport {
                                 pipeline,
                                 next,
                                 new ConnectQueue(pipeline.channel().eventLoop(), change -> {}),
-                                Boundaries::ofMqtt);
+                                Boundaries::ofMqtt,
+                                address -> true);
             case PROXY ->
                 transport(listener, maxPacketSize).addProxyProtocol(pipeline, next, origin -> {
                     origin.put(pipeline.channel());

@@ -65,7 +65,11 @@ final class TlsPair {
     /** Adds the handlers of the gateway to a pipeline. */
     static void ofGateway(ChannelPipeline pipeline, String next) {
         ONE.gateway.addHandlers(
-                pipeline, next, new ConnectQueue(pipeline.channel().eventLoop(), change -> {}), Boundaries::ofMqtt);
+                pipeline,
+                next,
+                new ConnectQueue(pipeline.channel().eventLoop(), change -> {}),
+                Boundaries::ofMqtt,
+                address -> true);
     }
 
     /** Creates the handler for one connection of a client. */

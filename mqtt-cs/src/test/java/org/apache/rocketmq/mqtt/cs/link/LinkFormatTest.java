@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.link;
 
-import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
-import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -18,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Run;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -65,12 +65,23 @@ final class LinkFormatTest {
                                 bytes("10"),
                                 0),
                         "04 0000075b 000000033a3a31 00000000 0000000154 000000000000ea60 00000001 01 0000000110 00000000 000000016e 0000000174"),
+                Arguments.of(
+                        new LinkFrame.Open(
+                                new LinkFrame.Source(1883, "::1", Payload.EMPTY, "", Tenant.DEFAULT, "d"),
+                                TICKET,
+                                1,
+                                true,
+                                bytes("10"),
+                                0),
+                        "04 0000075b 000000033a3a31 00000000 0000000154 000000000000ea60 00000001 01 0000000110 00000000 00000000 00000000 0000000164"),
                 Arguments.of(new LinkFrame.Credit(258), "06 00000102"),
                 Arguments.of(new LinkFrame.Left(TICKET, bytes("c000")), "07 0000000154 000000000000ea60 00000002c000"),
                 Arguments.of(
                         new LinkFrame.About(new Run("n", "2", 258), true),
                         "15 000000016e 0000000132 0000000000000102 01"),
-                Arguments.of(new LinkFrame.Refused(new RefusedConnection("", "::1", RefusalReason.LIMIT, "d")), "16 000000033a3a31 000000056c696d6974 0000000164"),
+                Arguments.of(
+                        new LinkFrame.Refused(new RefusedConnection("", "::1", RefusalReason.LIMIT, "d")),
+                        "16 000000033a3a31 000000056c696d6974 0000000164"),
                 Arguments.of(LinkFrame.Signal.HEARTBEAT, "08"),
                 Arguments.of(LinkFrame.Signal.INPUT_ENDED, "09"),
                 Arguments.of(LinkFrame.Signal.MOVE_IF_EASY, "0a"),

@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.net;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.apache.rocketmq.mqtt.cs.Bytes.bytes;
 import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
 import static org.apache.rocketmq.mqtt.cs.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
@@ -57,13 +58,24 @@ final class FailedHandshakesTest {
     }
 
     private void start(Duration connectTimeout, Duration handshakeTimeout) {
-        TlsSettings tls = new TlsSettings(files.certificate(), files.key(), null, TlsSettings.PROTOCOLS, TlsSettings.CIPHERS,
-                TlsSettings.Library.AUTO, Duration.ZERO, true, handshakeTimeout);
-        Listener[] listeners = {listener("tcp"), listener("tls").with(tls), listener("ws").withWebSocket("/mqtt")};
+        TlsSettings tls = new TlsSettings(
+                files.certificate(),
+                files.key(),
+                null,
+                TlsSettings.PROTOCOLS,
+                TlsSettings.CIPHERS,
+                TlsSettings.Library.AUTO,
+                Duration.ZERO,
+                true,
+                handshakeTimeout);
+        Listener[] listeners = {
+            listener("tcp"), listener("tls").with(tls), listener("ws").withWebSocket("/mqtt")
+        };
         ConnectSettings.Builder settings = ConnectSettings.builder().with(s -> s.connectTimeout = connectTimeout);
         server = new ServerUnderTest(settings, listeners);
         LinkSecurity secret = new LinkSecurity("a secret of the fronts", null);
-        List<String> gateways = List.of("127.0.0.1:" + server.acceptFronts(secret).getPort());
+        List<String> gateways =
+                List.of("127.0.0.1:" + server.acceptFronts(secret).getPort());
         settings.eventLoops = 1;
         front = Servers.startFront(new FrontSettings(settings.build(), gateways, secret), frontMeters);
         await().until(() -> front.readyGateways() == 1);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.net;
 
-import java.time.Duration;
 import static org.apache.rocketmq.mqtt.cs.Bytes.frame;
 import static org.apache.rocketmq.mqtt.cs.Bytes.number;
 import static org.apache.rocketmq.mqtt.cs.Bytes.text;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
@@ -42,7 +42,9 @@ final class SmallDevices {
                 TlsSettings.PROTOCOLS,
                 TlsSettings.CIPHERS,
                 library,
-                TlsSettings.DEFAULT_RELOAD, false, Duration.ofSeconds(30));
+                TlsSettings.DEFAULT_RELOAD,
+                false,
+                Duration.ofSeconds(30));
     }
 
     /** A subscriber of {@code t/#} gets these messages at once. */

@@ -249,10 +249,13 @@ final class TlsListenerTest extends TlsTestBase {
                             channel.pipeline(),
                             "next",
                             new ConnectQueue(channel.eventLoop(), change -> {}),
-                            Boundaries::ofMqtt);
+                            Boundaries::ofMqtt,
+                            address -> true);
         }
         channel.writeInbound(Unpooled.copiedBuffer(connectAs("c", "user", "password")));
-        assertThat(events).containsExactly(new Fault(Fault.Kind.TLS, "not TLS: the client speaks MQTT, which this listener does not expect"));
+        assertThat(events)
+                .containsExactly(new Fault(
+                        Fault.Kind.TLS, "not TLS: the client speaks MQTT, which this listener does not expect"));
         channel.finishAndReleaseAll();
     }
 
