@@ -3,7 +3,10 @@ package org.apache.rocketmq.mqtt.cs.share;
 
 /** How a group chooses the member for a message. */
 public enum Distribution {
-    /** The member with the largest free part of its window; among equal ones, that which has waited the longest. */
+    /**
+     * The member with the largest free part of its window; among equal ones, that which has waited the longest. Members that
+     * acknowledge at once get equal shares.
+     */
     FREE_WINDOW,
     /** The members in rotation, without those that cannot take more. */
     ROUND_ROBIN,

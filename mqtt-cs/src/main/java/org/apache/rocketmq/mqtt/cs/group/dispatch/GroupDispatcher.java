@@ -510,14 +510,11 @@ public final class GroupDispatcher {
     /** @param key what the order is kept for; null if the group keeps none */
     private @Nullable MemberState choose(PendingMessage pending, @Nullable String key) {
         List<MemberState> possible = pending.avoidsMembers() ? possibleMembers(pending) : preferred(eligible);
-        Predicate<MemberState> isPossible = state -> !pending.avoidsMembers() || possible.contains(state);
+        
         Owner owner = key == null ? null : owners.get(key);
         if (owner != null) {
-            return owner.holder.hasRoom() && isPossible.test(owner.holder) ? owner.holder : null;
-        }
-        MemberState same = chooser.sameAgain(possible);
-        if (same != null && isPossible.test(same)) {
-            return same;
+            boolean isPossible = !pending.avoidsMembers() || possible.contains(owner.holder);
+return owner.holder.hasRoom() && isPossible ? owner.holder : null;
         }
         return possible.isEmpty() ? null : chooser.choose(possible, pending.message.head());
     }

@@ -13,6 +13,9 @@ final class MemberChooser {
 
     private static final Comparator<MemberState> BY_FREE_WINDOW = Comparator.comparingDouble(MemberState::freePart)
             .thenComparing(MemberState::givenNumber, Comparator.reverseOrder());
+    private static final Comparator<MemberState> BY_MESSAGES = Comparator.comparingInt(
+                    (MemberState state) -> state.held.size())
+            .thenComparingLong(MemberState::givenNumber);
 
     private final Host host;
     private final Distribution distribution;
@@ -33,11 +36,7 @@ final class MemberChooser {
     @Nullable
     MemberState choose(List<MemberState> members, Message message) {
         return switch (distribution) {
-            case FREE_WINDOW ->
-                members.stream()
-                        .filter(MemberState::hasRoom)
-                        .max(BY_FREE_WINDOW)
-                        .orElse(null);
+            case FREE_WINDOW -> withMostRoom(members);
             case ROUND_ROBIN -> nextInRotation(members);
             case RANDOM -> anyFree(members);
             case STICKY -> ifFree(last != null && members.contains(last) ? last : members.get(0));
@@ -46,13 +45,22 @@ final class MemberChooser {
         };
     }
 
-    /** The member of the last message, if it acknowledges at once and may get several together; otherwise null. */
-    @Nullable
-    MemberState sameAgain(List<MemberState> members) {
-        // Most libraries acknowledge before the work, so a member with nothing to do comes first.
-        boolean mayRepeat = distribution == Distribution.RANDOM
-                || (distribution == Distribution.FREE_WINDOW && members.stream().noneMatch(MemberState::isIdle));
-        return mayRepeat && last != null && last.mayGetMore() ? last : null;
+    /**
+     * Most libraries acknowledge before the work, so the window of a member that acknowledges at once says nothing about
+     * its speed. Such members get equal shares.
+     */
+    private static @Nullable MemberState withMostRoom(List<MemberState> members) {
+        MemberState best = null;
+        MemberState nextQuick = null;
+        for (MemberState each : members) {
+            if (each.hasRoom()) {
+                best = best == null || BY_FREE_WINDOW.compare(each, best) > 0 ? each : best;
+                if (each.isQuick() && (nextQuick == null || BY_MESSAGES.compare(each, nextQuick) < 0)) {
+                    nextQuick = each;
+                }
+            }
+        }
+        return best != null && best.isQuick() ? nextQuick : best;
     }
 
     /** Whether a message may have to wait for its member while others are free. */

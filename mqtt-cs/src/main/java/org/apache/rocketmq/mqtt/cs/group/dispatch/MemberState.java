@@ -29,12 +29,11 @@ public final class MemberState {
 
     private List<GroupMessage> unsent = new ArrayList<>();
 
-    /** Messages that a quick member gets together: fewer, larger packets cost less than many small ones. */
-    private static final int MAX_TOGETHER = 8;
+    
 
     private static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** Whether the client acknowledged its last message at once. Otherwise others should share its work. */
+    /** Whether the client acknowledged its last message at once.  */
     private boolean isQuick;
 
     /** The client does not acknowledge what it has. */
@@ -81,9 +80,9 @@ public final class MemberState {
         return !silent && !stopped && memory.hasRoomFor(bytes);
     }
 
-    boolean isIdle() {
-        return held.isEmpty() && hasRoom();
-    }
+    boolean isQuick() {
+return isQuick;
+}
 
     boolean hasRoom() {
         return room() > 0;
@@ -92,11 +91,6 @@ public final class MemberState {
     /** Whether the member has been waiting for messages since a time. One that asks for each never waits. */
     boolean waitsSince(long millis) {
         return freeSinceMillis <= millis && member.window() > 0 && hasRoom();
-    }
-
-    /** Whether the next message may also go to this member, which is about to get some. */
-    boolean mayGetMore() {
-        return isQuick && !unsent.isEmpty() && unsent.size() < MAX_TOGETHER && hasRoom();
     }
 
     /** The client has acknowledged a message. */

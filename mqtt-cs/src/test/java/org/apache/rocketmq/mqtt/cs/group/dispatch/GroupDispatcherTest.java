@@ -164,19 +164,30 @@ final class GroupDispatcherTest {
                 .containsAll(List.of("one", "two", "three"));
     }
 
-    @Test
-    void aQuickMemberGetsSeveralMessagesTogether() {
+    @ParameterizedTest
+    @ValueSource(ints = {4, 32})
+    void membersThatAcknowledgeAtOnceGetEqualShares(int windowOfOne) {
         GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
-        Member quick = join(dispatcher, "quick", 20);
-        dispatch(dispatcher, "a");
-        acknowledge(dispatcher, quick);
-        Member unknown = join(dispatcher, "unknown", 20);
+        List<Member> members =
+                List.of(join(dispatcher, "one", windowOfOne), join(dispatcher, "two", 32), join(dispatcher, "three", 20));
+        dispatch(dispatcher, "a", "b", "c");
+        for (int share = 1; share <= 4; share++) {
+            members.forEach(each -> acknowledge(dispatcher, each));
+            IntStream.range(0, 3 * share).forEach(i -> dispatcher.dispatch(message("a")));
+            dispatcher.sendToMembers();
+            assertThat(members).extracting(each -> each.has.size()).containsOnly(share);
+        }
+    }
+
+    @Test
+    void aMemberThatLeavesGivesBackMessagesThatItWasNotSentYet() {
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        Member leaving = join(dispatcher, "leaving", 20);
+        Member staying = join(dispatcher, "staying", 20);
         IntStream.range(0, 10).forEach(i -> dispatcher.dispatch(message("a")));
+        dispatcher.leave(leaving, false);
         dispatcher.sendToMembers();
-        assertThat(quick.has).hasSizeGreaterThanOrEqualTo(8);
-        dispatcher.leave(quick, false);
-        dispatcher.sendToMembers();
-        assertThat(unknown.has).hasSize(10);
+        assertThat(staying.has).hasSize(10);
     }
 
     @Test
