@@ -224,4 +224,31 @@ final class ReservedPacketIdTest {
 
         assertThat(recordedIds()).containsExactly(3);
     }
+
+    @ParameterizedTest
+    @CsvSource({"a, new, 9", "b, m, 9", "a, new, 3"})
+    void afterARebootAnotherMessageWithAnOpenPacketIdIsNew(String topic, String payload, int packetId) {
+        connectAndComplete(1, 2);
+        device.send(publish("a", "m", 2, packetId));
+        device.drop();
+        device = old.open();
+        device.send(CONNECT, publish(topic, payload, 2, packetId));
+        assertThat(device.received()).containsExactly("CONNACK 0 present", "PUBREC " + packetId);
+        assertThat(stored()).containsExactly("m", payload);
+
+        crash();
+        device.send(CONNECT, publishAgain(topic, payload, 2, packetId));
+        assertThat(device.received()).containsExactly("CONNACK 0 present", "PUBREC " + packetId);
+        assertThat(stored()).containsExactly("m", payload);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"m, false", "m, true", "other, true"})
+    void aMessageWithDupOrTheSameContentIsARepeat_MQTT_4_3_3_2(String payload, boolean dup) {
+        device.send(CONNECT, publish("a", "m", 2, 9));
+        crash();
+        device.send(CONNECT, dup ? publishAgain("a", payload, 2, 9) : publish("a", payload, 2, 9));
+        assertThat(device.received()).containsExactly("CONNACK 0 present", "PUBREC 9");
+        assertThat(stored()).containsExactly("m");
+    }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session.publish;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Collections;
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReceivedPacketIds {
 
     private static final int LAST_PACKET_ID = 65_535;
+    private static final Pattern KEY_WITH_CHECKSUM = Pattern.compile("\\d+-\\d+-(\\p{XDigit}+)");
 
     private final ClientConnection connection;
     private final Formats formats;
@@ -110,15 +113,28 @@ public final class ReceivedPacketIds {
         int packetId = publish.packetId();
         unreleased.set(packetId);
         String earlierKey = earlierUnreleased.remove(packetId);
-        if (earlierKey != null) {
-            return new Received(completeKey(earlierKey, publish), false, null);
+        if (earlierKey != null && !isAnotherMessage(earlierKey, publish)) {
+ return new Received(completeKey(earlierKey, publish), false, null);
         }
         Reservation reserved = takeReservation(packetId);
         if (reserved != null) {
             return new Received(completeKey(reserved.key, publish), true, reserved.recorded);
         }
-        String key = newKey();
-        return new Received(key, true, writer.isStored() ? record(packetId, key) : null);
+        if (!writer.isStored()) {
+            return new Received(newKey(), true, null);
+        }
+        String key = ReservedKeys.reserve(newKey()) + checksumOf(publish);
+        return new Received(key, true, record(packetId, key));
+    }
+
+    /**
+     * A device loses its power between PUBREC and PUBREL, and counts its packet ids from the start again. Its next
+     * message then has the open id. As a repeat, it would be acknowledged and dropped. Some clients never set DUP, so the
+     * content must differ too. Keys of earlier releases may have no checksum.
+     */
+    private static boolean isAnotherMessage(String earlierKey, Publish publish) {
+        Matcher parts = KEY_WITH_CHECKSUM.matcher(earlierKey);
+        return !publish.dup() && parts.matches() && !parts.group(1).equals(checksumOf(publish));
     }
 
     private String newKey() {
@@ -133,14 +149,18 @@ public final class ReceivedPacketIds {
         if (!ReservedKeys.isReserved(key)) {
             return key;
         }
+        String complete = key + checksumOf(publish);
+        writer.add(
+                new SessionChange.Received(publish.packetId(), complete)); // usually the PUBREL replaces it unwritten
+        return complete;
+    }
+
+    private static String checksumOf(Publish publish) {
         CRC32C checksum = new CRC32C();
         checksum.update(publish.topic().value().getBytes(StandardCharsets.UTF_8));
         checksum.update(0); // no topic contains it
         checksum.update(publish.payload().bytes());
-        String complete = key + Long.toHexString(checksum.getValue());
-        writer.add(
-                new SessionChange.Received(publish.packetId(), complete)); // usually the PUBREL replaces it unwritten
-        return complete;
+        return Long.toHexString(checksum.getValue());
     }
 
     private CompletionStage<Void> record(int packetId, String key) {
