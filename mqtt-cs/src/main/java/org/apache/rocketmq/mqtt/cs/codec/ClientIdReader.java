@@ -21,7 +21,7 @@ public final class ClientIdReader {
     public static String read(ByteBuf firstBytes) {
         ByteBuf in = firstBytes.duplicate();
         FieldReader fields = new FieldReader(NO_CLOCK, in, in.writerIndex(), null, null);
-        if (fields.oneByte() != CONNECT) {
+        if ((fields.oneByte() & 0xF0) != CONNECT) { // MQTT 3.1 may have flags
             return "";
         }
         fields.variableLength(); // of the packet

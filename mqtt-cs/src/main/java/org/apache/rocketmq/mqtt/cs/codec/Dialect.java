@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The MQTT version of a connection, and how it differs from the others. */
 public enum Dialect {
-    /** MQTT 3.1: SUBACK cannot report a failure, client identifiers are not empty, requests may have the DUP flag. */
+    /** MQTT 3.1: SUBACK cannot report a failure, client identifiers are not empty, unused flags may have any value. */
     V3_1("MQIsdp", 3, false),
     /** MQTT 3.1.1. */
     V3_1_1("MQTT", 4, true),
@@ -15,6 +15,8 @@ public enum Dialect {
     V3_1_1_BRIDGE("MQTT", 0x84, true),
     /** MQTT 5.0: packets have properties, and all acknowledgements have reason codes. */
     V5("MQTT", 5, true);
+
+    static final int NAME_LENGTH_OF_MQTT_31 = V3_1.protocolName.length();
 
     private final String protocolName;
     private final int protocolLevel;
@@ -35,6 +37,11 @@ public enum Dialect {
             }
         }
         return null;
+    }
+
+    /** Whether the version is known to be MQTT 3.1, whose clients may send all that mosquitto accepts from them. */
+    static boolean isTolerant(@Nullable Dialect dialect) {
+        return dialect != null && !dialect.strict;
     }
 
     /** Whether this is the protocol name of any MQTT version. */

@@ -141,7 +141,7 @@ final class PacketBodyParser {
         if ((flags & 0x01) != 0 && dialect.strict) {
             return "reserved connect flag is set [MQTT-3.1.2-3]";
         }
-        if ((flags & WILL) == 0 && (flags & WILL_QOS_AND_RETAIN) != 0) {
+        if ((flags & WILL) == 0 && (flags & WILL_QOS_AND_RETAIN) != 0 && dialect.strict) {
             return "will QoS or will retain without will [MQTT-3.1.2-13] [MQTT-3.1.2-15]";
         }
         if ((flags >> 3 & 3) == 3) {
@@ -194,12 +194,12 @@ final class PacketBodyParser {
         return error == null ? new TopicName(text) : null;
     }
 
-    static @Nullable String publishFlagsFault(int flags) {
+    static @Nullable String publishFlagsFault(int flags, boolean isTolerant) {
         int qos = flags >> 1 & 3;
         if (qos == 3) {
             return "PUBLISH QoS: 3 (expected: 0, 1 or 2) [MQTT-3.3.1-4]";
         }
-        return qos == 0 && (flags & 0x08) != 0 ? "PUBLISH of QoS 0 with DUP [MQTT-3.3.1-2]" : null;
+        return qos == 0 && (flags & DUP) != 0 && !isTolerant ? "PUBLISH of QoS 0 with DUP [MQTT-3.3.1-2]" : null;
     }
 
     static @Nullable Packet publish(PacketType type, FieldReader in, int flags) {
@@ -269,7 +269,7 @@ final class PacketBodyParser {
 
     /** The reason code may be absent: then it is 0. */
     private static int reasonCode(FieldReader in, Set<Integer> codes) {
-        int code = in.remaining() == 0 ? 0 : in.oneByte();
+        int code = in.remaining() == 0 || !in.isMqtt5() ? 0 : in.oneByte();
         if (!codes.contains(code)) {
             in.fail(Fault.Kind.PROTOCOL, String.format("reason code: 0x%02X (expected: one for this packet)", code));
         }
@@ -278,7 +278,7 @@ final class PacketBodyParser {
 
     /** After a reason code, the properties may be absent. */
     private static PacketProperties lastProperties(FieldReader in, Set<Property> allowed) {
-        return in.remaining() == 0 ? PacketProperties.NONE : PacketProperties.read(in, allowed);
+        return in.remaining() == 0 ? PacketProperties.NONE : properties(in, allowed);
     }
 
     static @Nullable Packet disconnect(PacketType type, FieldReader in, int flags) {
@@ -305,8 +305,11 @@ final class PacketBodyParser {
         if (identifier == 0 && properties.has(Property.SUBSCRIPTION_IDENTIFIER)) {
             in.fail(Fault.Kind.PROTOCOL, "Subscription Identifier: 0 (expected: at least 1)");
         }
-        expectFilter(in);
-        List<Subscription> requests = new ArrayList<>(1);
+        if (isEmptyInMqtt31(in)) {
+return new Packet.Subscribe(packetId, List.of(), List.of());
+}
+expectFilter(in);
+List<Subscription> requests = new ArrayList<>(1);
         do { // at least one [MQTT-3.8.3-3]
             TopicFilter filter = in.topicFilter();
             int options = in.oneByte();
@@ -323,6 +326,10 @@ final class PacketBodyParser {
             }
         } while (in.remaining() > 0);
         return new Packet.Subscribe(packetId, requests, properties.userProperties());
+    }
+
+    private static boolean isEmptyInMqtt31(FieldReader in) {
+        return in.remaining() == 0 && Dialect.isTolerant(in.dialect);
     }
 
     /** MQTT 5.0 calls a packet without a topic filter a protocol error [MQTT5-3.8.3-2] [MQTT5-3.10.3-2]. */
@@ -367,8 +374,11 @@ final class PacketBodyParser {
     static @Nullable Packet unsubscribe(PacketType type, FieldReader in, int flags) {
         int packetId = in.packetId();
         properties(in, OF_UNSUBSCRIBE);
-        expectFilter(in);
-        List<TopicFilter> filters = new ArrayList<>(1);
+        if (isEmptyInMqtt31(in)) {
+return new Packet.Unsubscribe(packetId, List.of());
+}
+expectFilter(in);
+List<TopicFilter> filters = new ArrayList<>(1);
         do { // at least one [MQTT-3.10.3-2]
             TopicFilter filter = in.topicFilter();
             if (filter == null) {

@@ -19,6 +19,9 @@ public final class PacketDecoder extends InboundDecoder {
 
     private static final int MAX_LENGTH_DIGITS = 4;
 
+    /** The first byte of TLS, which looks like that of a CONNECT with flags. */
+    private static final int TLS_HANDSHAKE = 0x16;
+
     private final Host host;
     private final int maxPacketSize;
 
@@ -74,7 +77,8 @@ public final class PacketDecoder extends InboundDecoder {
         PacketType type = PacketType.of(firstByte >> 4);
         int flags = firstByte & 0x0F;
         Fault fault = headerFault(type, flags);
-        if (fault != null) {
+        boolean mayBeOfMqtt31 = dialect == null && type == PacketType.CONNECT && firstByte != TLS_HANDSHAKE;
+        if (fault != null && !mayBeOfMqtt31) {
             String mistake = dialect == null ? KnownProtocol.MQTT.mistakeIn(in) : null;
             return fail(mistake == null ? fault : new Fault(fault.kind(), mistake));
         }
@@ -92,8 +96,17 @@ public final class PacketDecoder extends InboundDecoder {
             length |= (digit & 0x7F) << (7 * digits);
             digits++;
         } while (digit >= 0x80);
-        if (digit == 0 && digits > 1) {
-            return fail(Fault.Kind.MALFORMED, "remaining length not in its shortest form");
+        if (fault == null && digit == 0 && digits > 1 && !Dialect.isTolerant(dialect)) {
+            fault = new Fault(Fault.Kind.MALFORMED, "remaining length not in its shortest form");
+        }
+        if (fault != null && mayBeOfMqtt31 && length >= 2) { // the length of the protocol name tells
+            if (readable < 3 + digits) {
+                return null;
+            }
+            fault = in.getUnsignedShort(start + 1 + digits) == Dialect.NAME_LENGTH_OF_MQTT_31 ? null : fault;
+        }
+        if (fault != null) {
+            return fail(fault);
         }
         String error = type.lengthFault(length, dialect);
         if (error != null) {

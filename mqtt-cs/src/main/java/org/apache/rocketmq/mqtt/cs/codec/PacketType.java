@@ -26,7 +26,7 @@ public enum PacketType {
 
     private static final int ANY = -1;
     private static final PacketType[] BY_NUMBER = values();
-    private static final int DUP = 0x08;
+    
 
     /**
      * Allows the longest will message, and 16 KB for all other fields. The specification allows five fields of 64 KB
@@ -72,20 +72,23 @@ public enum PacketType {
             return this + " from a client (expected: a packet that clients send, section 2.2.1)";
         }
         if (this == PUBLISH) {
-            return PacketBodyParser.publishFlagsFault(actual);
+            return PacketBodyParser.publishFlagsFault(actual, Dialect.isTolerant(dialect));
         }
-        boolean mayRepeat = flags != 0 && dialect != null && !dialect.strict; // requests of MQTT 3.1
-        int checked = mayRepeat ? actual & ~DUP : actual;
-        return checked == flags ? null : this + " flags: " + actual + " (expected: " + flags + ") [MQTT-2.2.2-2]";
+        return actual == flags || Dialect.isTolerant(dialect) ? null : this + " flags: " + actual + " (expected: " + flags + ") [MQTT-2.2.2-2]";
     }
 
     /** Returns why the remaining length is invalid; null if it is valid. */
     @Nullable
     String lengthFault(int actual, @Nullable Dialect dialect) {
         boolean mayHaveReason = dialect == Dialect.V5 && this != PINGREQ;
-        return length == ANY || length == actual || (mayHaveReason && actual > length)
+        return length == ANY || length == actual || ((mayHaveReason || ignoresRest(dialect)) && actual > length)
                 ? null
                 : this + " remaining length: " + actual + " (expected: " + length + ")";
+    }
+
+    /** Like mosquitto, the gateway ignores further bytes in the acknowledgements and pings of MQTT 3.1. */
+    private boolean ignoresRest(@Nullable Dialect dialect) {
+        return length != ANY && this != DISCONNECT && Dialect.isTolerant(dialect);
     }
 
     /** Longest remaining length of this packet type, besides the configured packet size. */
@@ -96,7 +99,10 @@ public enum PacketType {
     @Nullable
     Packet parse(FieldReader in, int actualFlags) {
         Packet packet = Objects.requireNonNull(parser).parse(this, in, actualFlags);
-        in.expectEnd();
+        if (ignoresRest(in.dialect)) {
+in.skipRest();
+}
+in.expectEnd();
         return in.fault() == null ? packet : null;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.codec;
 
+import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -55,9 +56,6 @@ final class DifferentialTest {
             .map(Pattern::compile)
             .toList();
 
-    private static final Pattern REPEATED =
-            Pattern.compile(".* Illegal BIT .* in fixed header of (PUBREL|SUBSCRIBE|UNSUBSCRIBE) message.*");
-
     @Test
     void readsValidPacketsLikeNetty() {
         Random random = new Random(20_261_121);
@@ -104,7 +102,8 @@ final class DifferentialTest {
         assertThat(unexplained).isEmpty();
     }
 
-    private static void compare(byte[] all, Map<String, String> unexplained) {
+    private static void compare(byte[] changed, Map<String, String> unexplained) {
+byte[] all = beforeToleratedPacket(changed);
         Reading ours = Reading.ours(all).untilSecondConnect();
         if (!ours.packets().isEmpty() && ours.packets().get(0).startsWith("CONNECT bridge ")) {
             return; // Netty does not know the protocol levels of bridges
@@ -116,7 +115,7 @@ final class DifferentialTest {
         }
         if (!ours.packets().subList(0, common).equals(nettys.packets().subList(0, common))) {
             unexplained.put(("read otherwise: " + ours + " " + nettys).replaceAll("[0-9]+", "N"), hex(all));
-        } else if (ours.packets().size() > common && !isRepeatedInMqtt31(ours, nettys)) {
+        } else if (ours.packets().size() > common) {
             unexplained.put(("only Netty's refuses: " + nettys.refusal()).replaceAll("[0-9]+", "N"), hex(all));
         } else if (ours.refusal() == null && nettys.refusal() != null && !isRefusedWhenWhole(all, ours)) {
             unexplained.put(("Netty's refuses, ours waits: " + nettys.refusal()).replaceAll("[0-9]+", "N"), hex(all));
@@ -131,10 +130,35 @@ final class DifferentialTest {
         }
     }
 
-    /** Netty's decoder does not support the DUP flag of requests in MQTT 3.1. */
-    private static boolean isRepeatedInMqtt31(Reading ours, Reading nettys) {
-        return ours.packets().get(0).startsWith("CONNECT MQIsdp 3 ")
-                && REPEATED.matcher(String.valueOf(nettys.refusal())).matches();
+    /** Netty's decoder knows neither the unused flags nor the longer packets of {@link Mqtt31Test}. */
+    private static byte[] beforeToleratedPacket(byte[] all) {
+        if (!hex(all).matches("1.(..){1,4}00064d5149736470.*")) {
+            return all;
+        }
+        for (int start = 0, at = 0; start < all.length; start = at) {
+            int type = (all[at] & 0xFF) >> 4;
+            int flags = all[at++] & 0x0F;
+            int length = 0;
+            for (int shift = 0; at < all.length && shift < 28; shift += 7) {
+                length |= (all[at] & 0x7F) << shift;
+                if (all[at++] >= 0) {
+                    break;
+                }
+            }
+            boolean isTolerated = switch (PacketType.of(type)) {
+                case CONNECT, DISCONNECT -> flags != 0;
+                case PUBACK, PUBREC, PUBCOMP -> flags != 0 || length > 2;
+                case PUBREL -> flags != 2 || length > 2;
+                case SUBSCRIBE, UNSUBSCRIBE -> flags != 2;
+                case PINGREQ -> flags != 0 || length > 0;
+                default -> false;
+            };
+            if (isTolerated) {
+                return Arrays.copyOf(all, start);
+            }
+            at += length;
+        }
+        return all;
     }
 
     /** In MQTT 3.1, a CONNECT may omit the user name that its flags announce; Netty's decoder reads the next packet instead. */

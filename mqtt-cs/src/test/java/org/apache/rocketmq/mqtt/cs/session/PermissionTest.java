@@ -161,12 +161,14 @@ final class PermissionTest {
     }
 
     @Test
-    void closesAnMqtt31ClientInsteadOfRefusingItsFilter() {
+    void acknowledgesADeniedFilterOfAnMqtt31ClientAndSendsNothing() {
         denials.closed.add("shut");
         TestClient old = gateway.connect(connect31("old"));
-        old.send(subscribe(1, "shut", 0));
-        assertThat(old.received()).isEmpty();
-        assertThat(old.isOpen()).isFalse();
+        old.send(subscribe(1, "shut", 1));
+        gateway.store("shut", "m", 1);
+        assertThat(old.received()).containsExactly("SUBACK 1 [1]");
+        assertThat(old.isOpen()).isTrue();
+        assertThat(denied("subscribe")).isEqualTo(1);
     }
 
     @Test

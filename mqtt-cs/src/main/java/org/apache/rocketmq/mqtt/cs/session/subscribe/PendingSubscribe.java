@@ -153,6 +153,16 @@ final class PendingSubscribe {
                 isHidden ? "" : requested.reasonFor(reason, requests.size()));
     }
 
+    /** MQTT 3.1 acknowledges a subscription that the rules deny, and sends nothing for it (section 3.8). */
+    SubAck subAckWithoutDenials() {
+        return new SubAck(
+                packet.packetId(),
+                requests.stream()
+                        .map(each -> each.code == ReasonCode.NOT_AUTHORIZED ? each.wanted.qos().level() : each.code)
+                        .toList(),
+                "");
+    }
+
     void cancelTimeout() {
         Timers.cancel(timeout);
     }

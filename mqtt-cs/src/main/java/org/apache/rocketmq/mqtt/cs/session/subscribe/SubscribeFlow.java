@@ -143,9 +143,11 @@ public final class SubscribeFlow {
         boolean mayBegin = hasRoom() && firstWithSlice() == null;
         unanswered.add(pending);
         requests.add(pending.requests.size() * REQUEST_SIZE);
-        if (mayBegin) {
-            steps.subscribe(pending.nextSlice());
-        }
+        if (pending.requests.isEmpty()) { // only in MQTT 3.1
+decided();
+} else if (mayBegin) {
+steps.subscribe(pending.nextSlice());
+}
         if (!pending.isReady && pending.timeout == null) {
             await(pending, 1);
         }
@@ -288,8 +290,9 @@ public final class SubscribeFlow {
         unanswered.remove();
         answering = true;
         if (next.onAnswer == null) {
-            answer(next.subAck(
-                    settings.protocol().hidesDenials(), connection.client().requested()));
+            answer(connection.client().dialect().canRefuseSubscription()
+ ? next.subAck(settings.protocol().hidesDenials(), connection.client().requested())
+ : next.subAckWithoutDenials());
         } else {
             next.onAnswer.accept(next.subAck(false, PacketProperties.NONE));
         }
