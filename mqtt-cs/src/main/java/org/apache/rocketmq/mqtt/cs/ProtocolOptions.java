@@ -11,6 +11,9 @@ package org.apache.rocketmq.mqtt.cs;
  * @param receiveMaximum messages of QoS 2 that an MQTT 5.0 client may send before it releases the first
  * @param hasPrivateP2p whether a retained message that addresses one client is kept from other subscribers
  * @param dropsDenied whether a denied message of MQTT 3.x is acknowledged and dropped, and its connection stays
+ * @param hasStrictStrings whether clients neither publish nor get strings with control characters or non-characters
+ * @param maxBeforeFirstAnswer messages that a resumed session of MQTT 3.x gets before the answer to its first packet; 0: no
+ *     limit
  */
 public record ProtocolOptions(
         AliasOffer aliasOffer,
@@ -19,7 +22,9 @@ public record ProtocolOptions(
         boolean mergesOverlaps,
         int receiveMaximum,
         boolean hasPrivateP2p,
-        boolean dropsDenied) {
+        boolean dropsDenied,
+boolean hasStrictStrings,
+int maxBeforeFirstAnswer) {
 
     /** Most packet ids of QoS 2 that a persistent session stores. */
     public static final int MAX_UNRELEASED = 16_384;
@@ -44,6 +49,17 @@ public record ProtocolOptions(
             int receiveMaximum,
             boolean hasPrivateP2p) {
         this(aliasOffer, endsEmptyGroups, hidesDenials, mergesOverlaps, receiveMaximum, hasPrivateP2p, false);
+    }
+
+    public ProtocolOptions(
+            AliasOffer aliasOffer,
+            boolean endsEmptyGroups,
+            boolean hidesDenials,
+            boolean mergesOverlaps,
+            int receiveMaximum,
+            boolean hasPrivateP2p,
+            boolean dropsDenied) {
+        this(aliasOffer, endsEmptyGroups, hidesDenials, mergesOverlaps, receiveMaximum, hasPrivateP2p, dropsDenied, false, 0);
     }
 
     /** Which MQTT 5.0 clients get a Topic Alias Maximum in their CONNACK. */

@@ -26,6 +26,8 @@ final class GeneratedConfigurationTest {
     private static final Map<Key<?>, String> SHIPPED = Map.ofEntries(
             Map.entry(AclKeys.DEFAULT, "denyIfNew"),
             Map.entry(AclKeys.PRIVATE_P2P, "true"),
+            Map.entry(LimitKeys.STRICT_STRINGS, "true"),
+            Map.entry(LimitKeys.MAX_BEFORE_FIRST_ANSWER, "20"),
             Map.entry(AclKeys.COVERS_READING, "true"),
             Map.entry(AclKeys.DROP_DENIED, "true"),
             Map.entry(RocketMqKeys.MAX_NUMBERED_TOPICS, "20"),

@@ -82,8 +82,8 @@ public final class EvidenceFinder {
         Map<String, Omission> discards = new HashMap<>();
         omissions.find(client, question.broker, question.position, question.qos).forEach((queue, why) -> {
             omitted.put(queue.value(), forAllReleases(why));
-            if (why.limit() != null) {
-                discards.put(queue.value(), why);
+            if (why.limit() != null || why == Omission.DISALLOWED_TOPIC) {
+discards.put(queue.value(), why);
             }
         });
         Map<String, Move> moves = new HashMap<>();
@@ -108,7 +108,7 @@ public final class EvidenceFinder {
 
     /** Earlier releases ignore a value that they do not know, and would call its message delivered. */
     private static Omission forAllReleases(Omission why) {
-        return why == Omission.REFUSED || why.limit() != null ? Omission.NOT_REPEATED : why;
+        return why == Omission.REFUSED || why == Omission.DISALLOWED_TOPIC || why.limit() != null ? Omission.NOT_REPEATED : why;
     }
 
     private static List<Change> changes(List<SubscriptionHistory.Change> changes, Question question) {

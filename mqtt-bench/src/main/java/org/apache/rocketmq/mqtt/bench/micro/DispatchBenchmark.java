@@ -115,7 +115,7 @@ public class DispatchBenchmark extends MicroBenchmark {
                     new OutputScheduler(delivery.cache(), channel.eventLoop(), new CountingMeters()),
                     packet -> false);
             channel.pipeline().addLast(output);
-            MqttOutlet outlet = new MqttOutlet(channel, output, frameCache, null, false, ClientRights.ALL);
+            MqttOutlet outlet = new MqttOutlet(channel, output, frameCache, null, false, false, ClientRights.ALL);
             Receiver receiver = outlet.receiver(new ClientId("c" + i), settings, Integer.MAX_VALUE);
             subscribers[i] =
                     new SessionDelivery(delivery, new ChannelOwner(channel), outlet, receiver, SessionWriter.NONE);

@@ -26,7 +26,9 @@ public enum Omission {
     /** As many newer messages waited as {@code backlogMaxMessages} allows. */
     TOO_MANY,
     /** A newer message of the topic waited, and {@code backlogLatestOnly} applies. */
-    SUPERSEDED;
+    SUPERSEDED,
+    /** The topic has a non-character, and {@code strictStrings} applies. */
+    DISALLOWED_TOPIC;
 
     /** The configuration key of the limit that has discarded the message; null if the reason is another one. */
     public @Nullable String limit() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.access;
 
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
+import org.apache.rocketmq.mqtt.cs.codec.StrictStrings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -59,6 +61,7 @@ public final class Permissions {
     private final EventLog events;
     private final Counter authorizerFailures;
     private final Counter unsupported;
+private final Counter refusedStrings;
     private final LogThrottle unsupportedLog;
     private final LogThrottle authorizerLog;
 
@@ -112,6 +115,7 @@ public final class Permissions {
                 .with(ThrottleReason.class, tag -> meters.counter("mqtt_slowed", "reason", tag));
         this.authorizerFailures = meters.counter("mqtt_authorizer_failures");
         this.unsupported = meters.counter("mqtt_unsupported_topics");
+this.refusedStrings = meters.counter("mqtt_refused_strings");
     }
 
     /** Returns why a message may not be published; null if it may. Rules see a delayed message without its prefix. */
@@ -347,6 +351,21 @@ public final class Permissions {
             LOG.info("client={} topic={} refused: {}", LogText.of(client.value()), LogText.of(topic), fault);
         }
         return new Refusal(Refusal.Kind.UNSUPPORTED, fault);
+    }
+
+    /** Returns why {@link StrictStrings} refuses a message or a will; null if it does not. */
+    public @Nullable Refusal strings(ClientId client, TopicName topic, PublishProperties properties) {
+        String ofTopic = StrictStrings.fault(topic);
+        String fault = ofTopic != null ? ofTopic : StrictStrings.fault(properties);
+        if (fault == null) {
+            return null;
+        }
+        refusedStrings.increment();
+        if (unsupportedLog.isDue()) {
+            LOG.info(
+                    "client={} topic={} refused by strictStrings: {}", LogText.of(client.value()), LogText.of(topic.value()), fault);
+        }
+        return new Refusal(ofTopic != null ? Refusal.Kind.UNSUPPORTED : Refusal.Kind.BAD_PROPERTY, fault);
     }
 
     /** Returns why a client identifier is not accepted; null if it is. */

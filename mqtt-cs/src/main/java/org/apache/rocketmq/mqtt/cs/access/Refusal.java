@@ -10,6 +10,8 @@ public record Refusal(Kind kind, String detail) {
         /** It exceeds a limit. */
         OVER_LIMIT,
         /** The topic means something that the gateway does not offer. */
-        UNSUPPORTED
+        UNSUPPORTED,
+        /** A property has a string that subscribers may refuse. */
+        BAD_PROPERTY
     }
 }

@@ -355,7 +355,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         ClientId id = person.client();
         clientId = id.value();
         Will sent = willOf(connect, person);
-        Refusal refusal = sent == null ? null : node.permissions().will(person, sent);
+        Refusal refusal = sent == null ? null : checkWill(person, sent);
         Will will = refusal == null ? sent : null;
         if (sent != null
                 && refusal != null
@@ -368,6 +368,13 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         } else if (!isLimited(node.connectionLimiter().countConnect(id, address(), now()))) {
             unlessOvertaken(id, () -> acquireSession(connect, person, will, authentication, accepted));
         }
+    }
+
+    private @Nullable Refusal checkWill(Person person, Will will) {
+        Refusal refusal = node.settings().protocol().hasStrictStrings()
+                ? node.permissions().strings(person.client(), will.topic(), will.properties())
+                : null;
+        return refusal != null ? refusal : node.permissions().will(person, will);
     }
 
     private static @Nullable Will willOf(Connect connect, Person person) {

@@ -97,7 +97,8 @@ public final class DeliveryMeters {
                 case TOO_OLD -> meters.discard("backlog_max_age");
                 case TOO_MANY -> meters.discard("backlog_max_messages");
                 case SUPERSEDED -> meters.discard("backlog_latest_only");
-                case DENIED -> meters.discard("no_longer_allowed");
+                case DISALLOWED_TOPIC -> meters.discard("disallowed_topic");
+case DENIED -> meters.discard("no_longer_allowed");
                 case NOT_REPEATED, RETAINED_INSTEAD, OWN, REFUSED -> null;
             };
             if (counter != null) {

@@ -57,6 +57,7 @@ final class InflightResender {
 
     private final Map<MessageSource, Runnable> heldUp = new LinkedHashMap<>(0);
     private int reads;
+private int allowance;
     private boolean sending;
     private boolean waitsForRetry;
     private boolean waitsForWindow;
@@ -77,7 +78,7 @@ final class InflightResender {
         List<SubscriptionOptions> of(Delivery delivery, Message message);
     }
 
-    /** @param onDropped gets a message that the broker has deleted, or that is denied, too old, or too large */
+    /** @param onDropped gets a message that the broker has deleted, or that the receiver must not get */
     InflightResender(
             DeliveryContext context,
             Inflight inflight,
@@ -93,8 +94,12 @@ final class InflightResender {
         this.retryDelay = context.loop.settings.retryMin();
     }
 
-    /** @param onDone called once, when every message that could be read was sent, or the window is full */
-    void start(List<Delivery> deliveries, Runnable onDone) {
+    /**
+     * @param allowed how many messages may be sent until {@link #endAllowance}
+     * @param onDone called once, when every message that could be read was sent, or the window is full
+     */
+    void start(List<Delivery> deliveries, int allowed, Runnable onDone) {
+        allowance = allowed;
         onFirstAttempt = onDone;
         for (Delivery delivery : deliveries) {
             if (delivery.released()) { // in the order of their PUBRECs [MQTT-4.6.0-4]
@@ -197,7 +202,12 @@ final class InflightResender {
         }
     }
 
-    boolean isDone() {
+    void endAllowance() {
+allowance = Integer.MAX_VALUE;
+proceed();
+}
+
+boolean isDone() {
         return pending.isEmpty() && onFirstAttempt == null && !sending && !isDelayed();
     }
 
@@ -259,7 +269,7 @@ final class InflightResender {
 
     /** Returns false if this message and the later ones must wait. */
     private boolean trySend(Delivery delivery, @Nullable Found message) {
-        waitsForWindow = inflight.size() - pending.size() >= window;
+        waitsForWindow = allowance == 0 || inflight.size() - pending.size() >= window;
         // a group is not writable before it has all its messages
         waitsForOutlet = context.receiver.isClient() && context.output.isCongested();
         if (waitsForWindow || waitsForOutlet) {
@@ -275,7 +285,8 @@ final class InflightResender {
             return false;
         }
         pending.remove(delivery);
-        if (inflight.isUnchanged(delivery)) {
+allowance--;
+if (inflight.isUnchanged(delivery)) {
             if (message == null || whole == null) {
                 expired(delivery);
             } else {
@@ -312,10 +323,12 @@ final class InflightResender {
             onDropped.accept(delivery, Omission.DENIED);
             return;
         }
-        if (isTooOld(delivery, stored)) {
-            context.omissions.count(Omission.TOO_OLD, 1);
-            context.omissions.trace(stored.message(), Omission.TOO_OLD);
-            onDropped.accept(delivery, Omission.TOO_OLD);
+        boolean isTooOld = isTooOld(delivery, stored);
+if (isTooOld || !context.omissions.acceptsTopic(stored.message())) {
+Omission why = isTooOld ? Omission.TOO_OLD : Omission.DISALLOWED_TOPIC;
+context.omissions.count(why, 1);
+context.omissions.trace(stored.message(), why);
+onDropped.accept(delivery, why);
             return;
         }
         Message message = options.shown(delivery, stored);

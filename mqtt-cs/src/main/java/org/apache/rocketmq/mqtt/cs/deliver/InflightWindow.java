@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
 final class InflightWindow {
 
     private static final Logger LOG = LoggerFactory.getLogger(InflightWindow.class);
+private static final int UNLIMITED = Integer.MAX_VALUE;
 
     private final DeliveryContext context;
     private final int size;
@@ -59,7 +60,10 @@ final class InflightWindow {
     /** False while the connection is about to move. */
     boolean recordsAhead = true;
 
-    /** Null unless an earlier connection has left messages in flight, and again when they are sent. */
+    /** How many more messages may be sent until {@link #endAllowance}, however many the client acknowledges. */
+private int allowance = UNLIMITED;
+
+/** Null unless an earlier connection has left messages in flight, and again when they are sent. */
     private @Nullable InflightResender resender;
 
     /**
@@ -80,7 +84,24 @@ final class InflightWindow {
             return 0; // [MQTT-4.6.0-1] [MQTT-4.6.0-5]
         }
         int unsent = resender != null && context.receiver.limitsResends() ? resender.unsent() : 0;
-        return inflight == null ? size : inflight.room(unsent);
+        return Math.min(allowance, inflight == null ? size : inflight.room(unsent));
+    }
+
+    /** To be called before the first message. */
+    void allowOnly(int messages) {
+        allowance = messages;
+    }
+
+    void endAllowance() {
+        allowance = UNLIMITED;
+        if (resender != null) {
+            resender.endAllowance();
+        }
+        onRoom.run();
+    }
+
+    private void useAllowance(int messages) {
+        allowance = allowance == UNLIMITED ? UNLIMITED : Math.max(0, allowance - messages);
     }
 
     /** The window may be full of messages that the client has not got again yet. */
@@ -90,7 +111,7 @@ final class InflightWindow {
 
     /** Like {@link #room}, for messages that may be {@link RecordedAhead}. */
     int roomAhead() {
-        return inflight == null || resender != null || !recordsAhead
+        return inflight == null || resender != null || !recordsAhead || allowance != UNLIMITED
                 ? room()
                 : Math.min(inflight.room(releasing.size()), inflight.freePacketIds());
     }
@@ -158,7 +179,8 @@ final class InflightWindow {
         if (id == null || !id.isFor(message, source, overlaps)) {
             return null;
         }
-        Delivery delivery = inflight().addReserved(source, context.loop.scheduler.nowMillis());
+        useAllowance(1);
+Delivery delivery = inflight().addReserved(source, context.loop.scheduler.nowMillis());
         startTimeouts();
         context.writer.add(new SessionChange.Sent(delivery));
         return delivery;
@@ -177,14 +199,16 @@ final class InflightWindow {
 
     /** Adds a message of QoS 1 or 2 that a shared group keeps. */
     Delivery addUnstored(Qos qos, Delivery.Source source) {
-        Delivery delivery = inflight().add(qos, source, context.loop.scheduler.nowMillis());
+        useAllowance(1);
+Delivery delivery = inflight().add(qos, source, context.loop.scheduler.nowMillis());
         startTimeouts();
         return delivery;
     }
 
     /** Adds one of the {@link OfferedMessages}. It is neither stored nor repeated until it has its {@link #place}. */
     Delivery addUnplaced(QueueName queue, String broker, long nowMillis) {
-        Delivery delivery = inflight().add(Qos.AT_LEAST_ONCE, new Delivery.Queued(queue, broker, -1, -1), nowMillis);
+        useAllowance(1);
+Delivery delivery = inflight().add(Qos.AT_LEAST_ONCE, new Delivery.Queued(queue, broker, -1, -1), nowMillis);
         startTimeouts();
         return delivery;
     }
@@ -222,7 +246,9 @@ final class InflightWindow {
 
     private void resend(List<Delivery> deliveries, InflightResender.Options options, Runnable onSent) {
         resender = new InflightResender(context, inflight(), options, this::drop, onRoom);
-        resender.start(deliveries, onSent);
+        int allowed = allowance;
+        useAllowance((int) deliveries.stream().filter(each -> !each.released()).count());
+        resender.start(deliveries, allowed, onSent);
     }
 
     /** Like {@link #resume} on the same connection, where nothing may be sent twice [MQTT5-4.4.0-1]. */
@@ -326,6 +352,7 @@ final class InflightWindow {
         if (delivery.qos() == Qos.EXACTLY_ONCE
                 && (why == Omission.DENIED
                         || why == Omission.TOO_OLD
+|| why == Omission.DISALLOWED_TOPIC
                         || (delivery.source() instanceof Delivery.Held held && RetainedReference.is(held)))) {
             releaseUnsent(delivery.packetId());
         } else {

@@ -58,7 +58,10 @@ final class Omissions {
         if (isOwn(message, options.get(0))) {
             return Omission.OWN;
         }
-        return outlet.accepts(message, qos, options) ? null : Omission.LARGER_THAN_ACCEPTED; // [MQTT5-3.1.2-25]
+        if (!acceptsTopic(message)) {
+return Omission.DISALLOWED_TOPIC;
+}
+return outlet.accepts(message, qos, options) ? null : Omission.LARGER_THAN_ACCEPTED; // [MQTT5-3.1.2-25]
     }
 
     /** Like {@link #find}, and counts the omission. */
@@ -102,7 +105,12 @@ final class Omissions {
         return outlet.accepts(message, qos, options);
     }
 
-    /** Whether No Local excludes a message from a subscription [MQTT5-3.8.3-3]. */
+    /** See {@link Outlet#acceptsTopic}. */
+boolean acceptsTopic(Message message) {
+return outlet.acceptsTopic(message.topic());
+}
+
+/** Whether No Local excludes a message from a subscription [MQTT5-3.8.3-3]. */
     boolean isOwn(Message message, SubscriptionOptions options) {
         return options.noLocal() && receiver.id().equals(message.publisher());
     }

@@ -71,6 +71,17 @@ public final class SessionDelivery {
         offered.offer(subscription, offer);
     }
 
+    /** Until {@link #endAllowance}, the window is full after so many messages. To be called before the first one. */
+    public void allowOnly(int messages) {
+        window.allowOnly(messages);
+    }
+
+    public void endAllowance() {
+        if (!context.isClosed()) {
+            window.endAllowance();
+        }
+    }
+
     /** Whether the session waits for the log position of a message that it has sent. */
     public boolean awaitsPlaces() {
         return offered.awaitsPlaces();

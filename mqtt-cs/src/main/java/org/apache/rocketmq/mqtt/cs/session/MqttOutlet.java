@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.cs.codec.StrictStrings;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param encoder for a client of MQTT 5.0; null for MQTT 3.x
  * @param bridge whether the client of MQTT 3.x is a bridge from another server
+ * @param hasStrictStrings whether the client gets only what {@link StrictStrings} allows
  */
 public record MqttOutlet(
         Channel channel,
@@ -37,7 +39,8 @@ public record MqttOutlet(
         FrameCache frames,
         @Nullable PublishEncoder encoder,
         boolean bridge,
-        ClientRights rights)
+boolean hasStrictStrings,
+ClientRights rights)
         implements Outlet {
     /**
      * The rules of the client's version. MQTT 5.0 forbids to send a message again on the same connection
@@ -74,7 +77,7 @@ public record MqttOutlet(
 
     private ByteBuf encodeHead(OutgoingMessage outgoing) {
         if (encoder != null) {
-            return encoder.encodeHead(rights.withRightToReply(outgoing.message()), headOf(outgoing), channel.alloc());
+            return encoder.encodeHead(shown(outgoing.message()), headOf(outgoing), channel.alloc());
         }
         return PublishFrame.head(
                         outgoing.message(),
@@ -109,9 +112,14 @@ public record MqttOutlet(
     }
 
     private ByteBuf encode(OutgoingMessage outgoing, PublishEncoder mqtt5) {
-        Message message = rights.withRightToReply(outgoing.message());
+        Message message = shown(outgoing.message());
         PublishTail tail = outgoing.hasOtherReaders() ? frames.tail(message, channel.alloc()) : null;
         return mqtt5.encode(message, headOf(outgoing), tail, channel.alloc());
+    }
+
+    /** The message as a client of MQTT 5.0 gets it. */
+    private Message shown(Message message) {
+        return rights.withRightToReply(hasStrictStrings ? StrictStrings.withAllowedProperties(message) : message);
     }
 
     /** A live message keeps the flag on request [MQTT5-3.3.1-12] [MQTT5-3.3.1-13]; with MQTT 3.x only for a bridge [MQTT-3.3.1-9]. */
@@ -163,10 +171,15 @@ public record MqttOutlet(
 
     @Override
     public boolean accepts(Message message, Qos qos, List<SubscriptionOptions> options) {
-        return encoder == null || encoder.accepts(rights.withRightToReply(message), qos, identifiersOf(options));
+        return encoder == null || encoder.accepts(shown(message), qos, identifiersOf(options));
     }
 
-    /** Reading also stops for a client that does not read itself: then the missing acknowledgements are its fault. */
+    @Override
+public boolean acceptsTopic(TopicName topic) {
+return !hasStrictStrings || StrictStrings.allows(topic);
+}
+
+/** Reading also stops for a client that does not read itself: then the missing acknowledgements are its fault. */
     @Override
     public boolean mayHaveUnreadAcknowledgements() {
         return (!channel.config().isAutoRead() && channel.isWritable()) || output.isDelayed();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.cs.codec.StrictStrings;
 import static org.apache.rocketmq.mqtt.cs.ProtocolOptions.MAX_UNRELEASED;
 
 import java.util.IdentityHashMap;
@@ -245,7 +246,7 @@ final class PublishFlow {
         if (publish.qos() == Qos.EXACTLY_ONCE && !publish.dup() && exceedsReceiveMaximum()) {
             return;
         }
-        Refusal refusal = node.permissions().publish(person(), publish.topic(), publish.qos(), publish.retain());
+        Refusal refusal = check(publish);
         if (refusal != null) {
             refuse(publish, refusal);
             return;
@@ -259,6 +260,25 @@ final class PublishFlow {
                 storeAndAcknowledge(publish, pubAcks.add(packetId), message -> store(publish, message, present));
             case EXACTLY_ONCE -> storeOnce(publish);
         }
+    }
+
+    private @Nullable Refusal check(Publish publish) {
+        Refusal refusal = hasStrictStrings()
+                ? node.permissions().strings(connection.client().id(), publish.topic(), publish.properties())
+                : null;
+        return refusal != null
+                ? refusal
+                : node.permissions().publish(person(), publish.topic(), publish.qos(), publish.retain());
+    }
+
+    /** Like {@link #check}, but a refusal is neither counted nor logged. */
+    private boolean wouldAccept(Publish publish) {
+        return (!hasStrictStrings() || (StrictStrings.allows(publish.topic()) && StrictStrings.fault(publish.properties()) == null))
+                && node.permissions().wouldPublish(person(), publish.topic(), publish.qos(), publish.retain());
+    }
+
+    private boolean hasStrictStrings() {
+        return node.settings().protocol().hasStrictStrings();
     }
 
     /**
@@ -277,7 +297,7 @@ final class PublishFlow {
         retainedAhead = new IdentityHashMap<>();
         for (Publish publish : waiting) {
             if (publish.qos() == Qos.EXACTLY_ONCE
-                    || !node.permissions().wouldPublish(person, publish.topic(), publish.qos(), publish.retain())) {
+                    || !wouldAccept(publish)) {
                 return;
             }
             Retaining retained =
@@ -386,9 +406,13 @@ final class PublishFlow {
 
     private void refuse(Publish publish, Refusal refusal) {
         boolean isDenied = refusal.kind() == Refusal.Kind.NOT_AUTHORIZED;
-        String reason = refusal.kind() == Refusal.Kind.UNSUPPORTED ? refusal.detail() : "";
+        String reason = isDenied || refusal.kind() == Refusal.Kind.OVER_LIMIT ? "" : refusal.detail();
         if (connection.client().dialect().isMqtt5()) {
-            int reasonCode = isDenied ? ReasonCode.NOT_AUTHORIZED : ReasonCode.TOPIC_NAME_INVALID;
+            int reasonCode = switch (refusal.kind()) {
+case NOT_AUTHORIZED -> ReasonCode.NOT_AUTHORIZED;
+case OVER_LIMIT, UNSUPPORTED -> ReasonCode.TOPIC_NAME_INVALID;
+case BAD_PROPERTY -> ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
+};
             switch (publish.qos()) {
                 case AT_MOST_ONCE -> {} // has no answer
                 case AT_LEAST_ONCE -> pubAcks.add(publish.packetId()).refused(reasonCode, reason);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -127,7 +128,10 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     /** Null unless a resumed session has yet to get what has waited for it. */
     private @Nullable FirstAnswers firstAnswers;
 
-    private boolean unflushed;
+    /** Null unless the messages before the first answer are limited, and again after that answer. */
+private @Nullable FirstRequest firstRequest;
+
+private boolean unflushed;
 
     /** Memory of the answers since the channel was writable. A large message must not stop the reading of pings. */
     private long unreadAnswers;
@@ -209,7 +213,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     private SessionDelivery newDelivery(SessionWriter writer) {
         PacketProperties requested = client.requested();
         MqttOutlet outlet = new MqttOutlet(
-                channel, output, loop.frames(), encoder, client.dialect().isBridge(), this);
+                channel, output, loop.frames(), encoder, client.dialect().isBridge(), node.settings().protocol().hasStrictStrings(), this);
         int receiveMaximum = (int) requested.number(
                 Property.RECEIVE_MAXIMUM, client.dialect().isBridge() ? IN_FLIGHT_OF_BRIDGE : MOST_IN_FLIGHT);
         Receiver receiver = outlet.receiver(client.id(), node.settings(), receiveMaximum);
@@ -223,6 +227,10 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
      */
     public void start(Owned owned, PacketProperties answer) {
         open();
+        int most = node.settings().protocol().maxBeforeFirstAnswer();
+        if (most > 0 && owned.claimed().isPresent() && !client.dialect().isMqtt5()) {
+            firstRequest = new FirstRequest(this, session.delivery, most, () -> firstRequest = null);
+        }
         session.start(owned, answer, backlogSent -> {
             if (backlogSent != null) {
                 firstAnswers = new FirstAnswers(this, this::write);
@@ -386,6 +394,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     }
 
     private void handle(Packet packet) {
+if (firstRequest != null) {
+firstRequest.received(packet);
+}
         switch (packet.type()) {
             case PUBLISH -> {
                 if (rateLimiter != null) {
@@ -521,7 +532,10 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             bytes.release();
             return;
         }
-        int memory = ClientOutput.memoryOf(bytes);
+        if (firstRequest != null) {
+firstRequest.written(PacketType.of(bytes.getUnsignedByte(bytes.readerIndex()) >> 4));
+}
+int memory = ClientOutput.memoryOf(bytes);
         channel.write(bytes, channel.voidPromise());
         if (!unflushed) {
             unflushed = true;
@@ -763,6 +777,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         stopReading();
         Timers.cancel(credentialsTimer);
         order.close();
+if (firstRequest != null) {
+firstRequest.close();
+}
         if (rateLimiter != null) {
             rateLimiter.close();
         }

@@ -22,7 +22,7 @@ final class TestDelivery {
         ClientOutput output = new ClientOutput(
                 channel, new OutputScheduler(loop.cache, channel.eventLoop(), new CountingMeters()), packet -> false);
         channel.pipeline().addLast(output);
-        MqttOutlet outlet = new MqttOutlet(channel, output, new FrameCache(), null, false, ClientRights.ALL);
+        MqttOutlet outlet = new MqttOutlet(channel, output, new FrameCache(), null, false, false, ClientRights.ALL);
         Receiver receiver = outlet.receiver(new ClientId("c"), loop.settings, Integer.MAX_VALUE);
         return new SessionDelivery(loop, new ChannelOwner(channel), outlet, receiver, SessionWriter.NONE);
     }

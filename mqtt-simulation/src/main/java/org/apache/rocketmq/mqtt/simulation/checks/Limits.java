@@ -20,5 +20,6 @@ public record Limits(
         int brokers,
         Set<String> brokerBy,
         int maxInflight,
+        int maxBeforeFirstAnswer,
         Set<Feature> features,
         boolean keepsAcknowledged) {}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.checks;
 
+import java.util.List;
 import static org.apache.rocketmq.mqtt.simulation.checks.Causes.storedBy;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.BROKER_FAILED;
@@ -163,12 +164,20 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
         return Excuse.CLIENT_STALLED
                 .when(connection.isStalled(since, to))
                 .or(() -> Excuse.PATH_BROKEN.when(faults.hitPath(connection, from, to)))
-                .or(() -> Excuse.WINDOW_FULL.when(connection.windowUses.stream()
+.or(() -> Excuse.WINDOW_FULL.when(pausedForFirstAnswer(connection, since, to)))
+.or(() -> Excuse.WINDOW_FULL.when(connection.windowUses.stream()
                                         .filter(at -> at > since && at < to)
                                         .count()
                                 >= window
                         || Objects.requireNonNull(connection.session).deliveries.stream()
                                 .anyMatch(large -> large.message.padding > 0 && large.at > since && large.at < to)));
+    }
+
+    /** Whether the client had exactly the messages of {@code maxMessagesBeforeFirstAnswer} at some time in a period. */
+    private boolean pausedForFirstAnswer(Connection connection, long from, long to) {
+        int most = connection.client.isMqtt5() ? 0 : limits.maxBeforeFirstAnswer();
+        List<Long> uses = connection.windowUses;
+        return most > 0 && uses.size() >= most && uses.get(most - 1) < to && (uses.size() == most || uses.get(most) > from);
     }
 
     /** For a message that is older than the subscription that got it. */

@@ -19,25 +19,18 @@ final class ClusterKeys {
     static final int MQTT_PORT = 1883;
     static final int AMQP_PORT = 5672;
     /** A test compares them with the files. */
-    static final Map<String, String> SHIPPED = Map.of(
-            "aclDefault",
-            "denyIfNew",
-            "dropDeniedMessages",
-            "true",
-            "aclCoversReading",
-            "true",
-            "privateP2pMessages",
-            "true",
-            "otherTopics",
-            "closedIfNew",
-            "maxNumberedTopics",
-            "20",
-            "maxRocksDbLightQueues",
-            "1000000",
-            "refuseExampleSecrets",
-            "true",
-            "drainWillDelaySeconds",
-            "60");
+    static final Map<String, String> SHIPPED = Map.ofEntries(
+            Map.entry("aclDefault", "denyIfNew"),
+            Map.entry("dropDeniedMessages", "true"),
+            Map.entry("strictStrings", "true"),
+            Map.entry("maxMessagesBeforeFirstAnswer", "20"),
+            Map.entry("aclCoversReading", "true"),
+            Map.entry("privateP2pMessages", "true"),
+            Map.entry("otherTopics", "closedIfNew"),
+            Map.entry("maxNumberedTopics", "20"),
+            Map.entry("maxRocksDbLightQueues", "1000000"),
+            Map.entry("refuseExampleSecrets", "true"),
+            Map.entry("drainWillDelaySeconds", "60"));
 
     private static final int LINK_PORT = 7002;
     private static final Path NO_FILES = Path.of("no-such-folder");

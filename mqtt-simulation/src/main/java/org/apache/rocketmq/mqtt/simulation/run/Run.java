@@ -210,6 +210,7 @@ public final class Run {
                         ? Set.of("firstLevel", "device")
                         : Set.of(plan.variant().brokerBy()),
                 settings.connect().maxInflight(),
+                settings.connect().protocol().maxBeforeFirstAnswer(),
                 plan.variant().features(),
                 plan.variant().survivesFailover()
                         && plan.steps().stream()

@@ -34,6 +34,7 @@ final class Story {
                     1,
                     Set.of("firstLevel"),
                     32,
+                    0,
                     Feature.compatibleWith("none"),
                     false),
             () -> faults);

@@ -31,7 +31,12 @@ public interface Outlet {
         return true; // a receiver without a limit, or with its own check
     }
 
-    /** Whether the gateway does not read from the receiver at present, so that missing acknowledgements mean nothing. */
+    /** False for a topic at which the receiver might close its connection. */
+default boolean acceptsTopic(TopicName topic) {
+return true;
+}
+
+/** Whether the gateway does not read from the receiver at present, so that missing acknowledgements mean nothing. */
     default boolean mayHaveUnreadAcknowledgements() {
         return false;
     }
