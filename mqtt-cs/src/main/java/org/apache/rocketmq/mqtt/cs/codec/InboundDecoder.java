@@ -43,6 +43,8 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
     /** The client has shut down its output; the gateway's side stays open until all packets are handled. */
     private boolean inputEnded;
 
+private boolean isBroken;
+
     protected InboundDecoder(Channel channel, IncompletePackets incompletePackets) {
         this.channel = channel;
         this.incompletePackets = incompletePackets;
@@ -102,10 +104,12 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
     /** Still handles the packets received before the connection broke. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable fault) {
-        if (isFailedWrite(fault)) { // the socket may still have packets, and a read finds their end
+        isBroken |= !inputEnded && fault instanceof IOException; // after a failed write, a read finds no error
+if (isFailedWrite(fault)) { // the socket may still have packets, and a read finds their end
             LOG.debug("remote={} write failed: {}", channel.remoteAddress(), fault.toString());
         } else if (fault instanceof IOException) {
             LOG.debug("remote={} connection broken: {}", channel.remoteAddress(), fault.toString());
+
             endInput(ctx);
         } else {
             ctx.fireExceptionCaught(fault);
@@ -207,7 +211,12 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
         return holds.contains(reason);
     }
 
-    /** Whether the last packets are being handled, so that a hold has no effect. */
+    @Override
+public boolean isBroken() {
+return isBroken;
+}
+
+/** Whether the last packets are being handled, so that a hold has no effect. */
     public boolean isEnding() {
         return inputEnded || draining || finished;
     }

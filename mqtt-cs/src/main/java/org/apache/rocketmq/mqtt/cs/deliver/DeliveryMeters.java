@@ -32,6 +32,7 @@ public final class DeliveryMeters {
     public final Counter deadLetterCycles;
     public final Counter overMaxLength;
     final Counter overdueQos2;
+final Counter releasesGivenUp;
     final Counter lateAcks;
     final Counter acknowledgedCopies;
     final Counter windowsFull;
@@ -73,7 +74,8 @@ public final class DeliveryMeters {
         deadLetterCycles = meters.discard("dead_letter_cycle");
         overMaxLength = meters.discard("queue_max_length");
         overdueQos2 = meters.counter("mqtt_overdue", "qos", "2");
-        acknowledgedCopies = meters.counter("mqtt_set_aside_not_wanted");
+        releasesGivenUp = meters.discard("pubrel_given_up");
+acknowledgedCopies = meters.counter("mqtt_set_aside_not_wanted");
         windowsFull = meters.counter("mqtt_windows_full");
         lateAcks = meters.counter("mqtt_acks_late");
         orderGivenUp = meters.counter("mqtt_order_given_up");

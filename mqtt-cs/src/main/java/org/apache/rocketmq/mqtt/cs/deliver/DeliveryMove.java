@@ -61,11 +61,12 @@ public record DeliveryMove(SessionDelivery delivery) {
         delivery.sources.resume();
     }
 
-    /** Whether no message waits for the session store or for its place, or is on its way to the retry queue. */
+    /** Whether no message waits for the session store or for its place, or is on its way to the retry queue, and no PUBREL waits. */
     public boolean isQuiet() {
         return !delivery.context.output.isWaiting()
                 && !delivery.awaitsPlaces()
                 && !delivery.window.isSettingAside()
+&& !delivery.window.holdsReleases()
                 && !(delivery.window.hasRecordedAhead()
                         && delivery.window.ahead().hasAtMostOnce());
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import io.netty.util.collection.IntObjectHashMap;
 import java.util.Collections;
 import java.util.Comparator;
@@ -59,7 +61,10 @@ final class Inflight {
     /** Whether the client may have a message with that id. */
     private boolean isReservedIdInherited;
 
-    private long bytesInMemory;
+    /** Null if there are none. */
+private @Nullable RetiredIds retired;
+
+private long bytesInMemory;
     private long retainedBytes;
     private long lastNumber;
     /** The highest number of a message that the client has acknowledged. */
@@ -88,11 +93,27 @@ final class Inflight {
      */
     int room(int unsent) {
         int inherited = isReservedIdInherited && window > 1 ? 1 : 0; // other messages may be before it in the log
-        return Math.max(0, window - deliveries.size() - givenBack.size() - inherited + overdue.size() + unsent);
+        int room = window - deliveries.size() - givenBack.size() - inherited + overdue.size() + unsent;
+return Math.max(0, retired == null ? room : Math.min(room, freePacketIds()));
     }
 
     int freePacketIds() {
-        return LAST_PACKET_ID - deliveries.size() - moved.size() - givenBack.size() - (reservedId == 0 ? 0 : 1);
+        int keptFree = (reservedId == 0 ? 0 : 1) + (retired == null ? 0 : retired.size());
+        return LAST_PACKET_ID - deliveries.size() - moved.size() - givenBack.size() - keptFree;
+    }
+
+    void restoreRetired(SessionState state) {
+        retired = new RetiredIds(state);
+    }
+
+    /** No further message gets the packet id, which may be the reserved one. Returns the change that stores this. */
+    SessionChange retire(int packetId) {
+        if (packetId == reservedId) {
+            reservedId = 0;
+            isReservedIdInherited = false;
+        }
+        retired = retired == null ? new RetiredIds(SessionState.EMPTY) : retired;
+        return retired.add(packetId);
     }
 
     /** Adds a message under an unused packet id [MQTT-2.3.1-1] [MQTT-2.3.1-4]. */
@@ -108,7 +129,8 @@ final class Inflight {
         } while (deliveries.containsKey(keyOf(lastId))
                 || moved.containsKey(lastId)
                 || givenBack.contains(lastId)
-                || lastId == reservedId);
+                || lastId == reservedId
+|| (retired != null && retired.contains(lastId)));
         return lastId;
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import io.netty.util.concurrent.Future;
+import java.util.function.IntConsumer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,9 +41,13 @@ final class InflightResender {
 
     private static final Logger LOG = LoggerFactory.getLogger(InflightResender.class);
 
+/** The time in which a device answers a PUBREL that has arrived, or closes its connection. */
+static final Duration LONGEST_PROBE = Duration.ofSeconds(2);
+
     private final DeliveryContext context;
     private final Inflight inflight;
     private final Options options;
+private final IntConsumer sendRelease;
     private final BiConsumer<Delivery, Omission> onDropped;
     private final Runnable onRoom;
     /** Messages that are not sent again yet. */
@@ -68,6 +74,11 @@ private int allowance;
 
     private Duration retryDelay;
 
+    /** Null unless all else waits for the answer to one PUBREL. */
+    private @Nullable Probe probe;
+
+    private record Probe(int packetId, List<Delivery> others, Future<?> timer) {}
+
     private record Found(CachedMessage content, long storedAtMillis, int attempts) {}
 
     interface Options {
@@ -83,8 +94,10 @@ private int allowance;
             DeliveryContext context,
             Inflight inflight,
             Options options,
-            BiConsumer<Delivery, Omission> onDropped,
-            Runnable onRoom) {
+IntConsumer sendRelease,
+BiConsumer<Delivery, Omission> onDropped,
+Runnable onRoom) {
+this.sendRelease = sendRelease;
         this.onRoom = onRoom;
         this.context = context;
         this.inflight = inflight;
@@ -96,18 +109,44 @@ private int allowance;
 
     /**
      * @param allowed how many messages may be sent until {@link #endAllowance}
+     * @param suspect packet id of a PUBREL that is sent alone, see {@link RepeatedReleases}; 0 if there is none
      * @param onDone called once, when every message that could be read was sent, or the window is full
      */
-    void start(List<Delivery> deliveries, int allowed, Runnable onDone) {
+    void start(List<Delivery> deliveries, int allowed, int suspect, Runnable onDone) {
         allowance = allowed;
         onFirstAttempt = onDone;
-        for (Delivery delivery : deliveries) {
-            if (delivery.released()) { // in the order of their PUBRECs [MQTT-4.6.0-4]
-                context.output.repeatRelease(delivery.packetId());
-            } else {
-                pending.add(delivery);
-            }
+        deliveries.stream().filter(each -> !each.released()).forEach(pending::add);
+        List<Delivery> released = deliveries.stream().filter(Delivery::released).toList();
+        if (released.stream().anyMatch(each -> each.packetId() == suspect)) {
+            List<Delivery> others = released.stream().filter(each -> each.packetId() != suspect).toList();
+            probe = new Probe(suspect, others, context.schedule(LONGEST_PROBE, this::endProbe));
+            sendRelease.accept(suspect);
+            context.output.flush();
+        } else {
+            sendAll(released);
         }
+    }
+
+    private void endProbe() {
+        Probe ended = probe;
+        probe = null;
+        if (ended != null && !context.isClosed()) {
+            ended.timer.cancel(false);
+            sendAll(ended.others);
+        }
+    }
+
+    boolean isProbing() {
+        return probe != null;
+    }
+
+    /** @param released in the order of their PUBRECs [MQTT-4.6.0-4] */
+    private void sendAll(List<Delivery> released) {
+        for (Delivery each : released) {
+if (inflight.get(each.packetId()) != null) { // a PUBCOMP of the last connection may have come
+sendRelease.accept(each.packetId());
+}
+}
         context.output.flush();
         readAll();
     }
@@ -160,6 +199,9 @@ private int allowance;
     }
 
     void close() {
+if (probe != null) {
+probe.timer.cancel(false);
+}
         List.copyOf(pending).forEach(this::forget);
     }
 
@@ -170,7 +212,7 @@ private int allowance;
 
     /** Whether the messages are being read for the first time. */
     boolean isStarting() {
-        return onFirstAttempt != null && reads > 0;
+        return onFirstAttempt != null && (reads > 0 || probe != null);
     }
 
     /** Whether new messages must wait for earlier ones of their broker [MQTT-4.6.0-5]. Then it wakes their source. */
@@ -195,7 +237,9 @@ private int allowance;
 
     /** The client has acknowledged a message, or its outlet is writable again. */
     void proceed() {
-        if ((waitsForWindow || waitsForOutlet) && !sending && !context.isClosed()) {
+        if (probe != null && inflight.get(probe.packetId) == null) {
+endProbe();
+} else if ((waitsForWindow || waitsForOutlet) && !sending && !context.isClosed()) {
             sendRead();
         } else if (!sending) {
             pending.removeIf(this::isAcknowledged);

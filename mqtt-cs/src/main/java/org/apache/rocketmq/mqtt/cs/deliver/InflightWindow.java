@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -56,6 +58,12 @@ private static final int UNLIMITED = Integer.MAX_VALUE;
     /** Null unless the session may have a {@link ReservedId}. */
     @Nullable
     BooleanSupplier mayReserve;
+
+    /** Null until a PUBREL is repeated. */
+    @Nullable RepeatedReleases releases;
+
+    /** Whether the session may store {@link RetiredIds}. */
+    private boolean mayRetire;
 
     /** False while the connection is about to move. */
     boolean recordsAhead = true;
@@ -189,12 +197,43 @@ Delivery delivery = inflight().addReserved(source, context.loop.scheduler.nowMil
     @Nullable
     ReservedId reserved() {
         if (reserved == null && mayReserve != null) {
-            reserved = new ReservedId(context, inflight(), mayReserve, unused -> {
+            reserved = new ReservedId(context, inflight(), mayReserve, mayRetire, unused -> {
                 context.writer.add(new SessionChange.Sent(unused));
                 releaseUnsent(unused.packetId());
             });
         }
         return reserved;
+    }
+
+    /** To be called before anything else is resumed, if all gateways know these fields. */
+    void resumeReleases(SessionState state) {
+        mayRetire = true;
+        if (SessionField.RETIRED_IDS.isIn(state)) {
+            inflight().restoreRetired(state);
+        }
+        if (SessionField.UNANSWERED_RELEASE.isIn(state)) {
+            releases().inherit(state);
+        }
+    }
+
+    private RepeatedReleases releases() {
+        if (releases == null) {
+            releases = new RepeatedReleases(context, inflight());
+        }
+        return releases;
+    }
+
+    /** Writes a PUBREL that answers no PUBREC of this connection. */
+    private void repeatRelease(int packetId) {
+        if (mayRetire) {
+            releases().sent(packetId);
+        }
+        context.output.repeatRelease(packetId);
+    }
+
+    /** Whether PUBRELs of the last connection are not sent again yet. */
+    boolean holdsReleases() {
+        return resender != null && resender.isProbing();
     }
 
     /** Adds a message of QoS 1 or 2 that a shared group keeps. */
@@ -245,10 +284,10 @@ Delivery delivery = inflight().add(Qos.AT_LEAST_ONCE, new Delivery.Queued(queue,
     }
 
     private void resend(List<Delivery> deliveries, InflightResender.Options options, Runnable onSent) {
-        resender = new InflightResender(context, inflight(), options, this::drop, onRoom);
-        int allowed = allowance;
+        resender = new InflightResender(context, inflight(), options, this::repeatRelease, this::drop, onRoom);
+int allowed = allowance;
         useAllowance((int) deliveries.stream().filter(each -> !each.released()).count());
-        resender.start(deliveries, allowed, onSent);
+        resender.start(deliveries, allowed, releases == null ? 0 : releases.sentAlone(), onSent);
     }
 
     /** Like {@link #resume} on the same connection, where nothing may be sent twice [MQTT5-4.4.0-1]. */
@@ -364,7 +403,7 @@ Delivery delivery = inflight().add(Qos.AT_LEAST_ONCE, new Delivery.Queued(queue,
     /** The client may have the message, and would ignore the next one with this packet id [MQTT-4.3.3-2]. */
     private void releaseUnsent(int packetId) {
         pubRec(packetId, () -> {
-            context.output.repeatRelease(packetId);
+repeatRelease(packetId);
             context.output.flush();
         });
     }
@@ -379,7 +418,10 @@ Delivery delivery = inflight().add(Qos.AT_LEAST_ONCE, new Delivery.Queued(queue,
     private void completed(int packetId) {
         if (!groups.completed(packetId) && context.writer.isStored()) {
             context.writer.add(new SessionChange.Completed(packetId));
-        }
+}
+if (releases != null) {
+releases.completed(packetId);
+}
         if (reserved != null) {
             reserved.releaseIfDue();
         }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * No other message gets the id.
  *
  * <p>After a crash, the client may have the message, and the session does not know. So an inherited reservation ends only
- * when the message is sent with its id, or certainly will not be sent: then the client gets a PUBREL [MQTT-4.3.3-2]. See
+ * when the message is sent with its id, or certainly will not be sent: then the client gets a PUBREL [MQTT-4.3.3-2], or the id is retired. See
  * ADR 050. Event loop only; ends with the session.
  */
 final class ReservedId {
@@ -33,6 +33,7 @@ final class ReservedId {
     private final DeliveryContext context;
     private final Inflight inflight;
     private final BooleanSupplier isAllowed;
+private final boolean mayRetire;
     private final Consumer<Delivery> onUnused;
 
     /** The message that has the id; null if none has. */
@@ -79,9 +80,11 @@ final class ReservedId {
 
     /**
      * @param isAllowed whether a reservation may be made, and a message be sent without a write
+     * @param mayRetire whether the session may store {@link RetiredIds}
      * @param onUnused gets an id that the client may have, for a message that is not sent
      */
-    ReservedId(DeliveryContext context, Inflight inflight, BooleanSupplier isAllowed, Consumer<Delivery> onUnused) {
+    ReservedId(DeliveryContext context, Inflight inflight, BooleanSupplier isAllowed, boolean mayRetire, Consumer<Delivery> onUnused) {
+this.mayRetire = mayRetire;
         this.context = context;
         this.inflight = inflight;
         this.isAllowed = isAllowed;
@@ -192,8 +195,24 @@ final class ReservedId {
         if (inheritedAfter != null
                 && searches(source.queue(), source.broker())
                 && !inheritedAfter.mayEndBehind(source.sentUpTo() - 1, source.broker())) {
-            endInherited(source.sentUpTo() - 1);
+            notFound(source.sentUpTo() - 1);
         }
+    }
+
+    /**
+     * The message was never published, unless the broker has lost it. So the client hardly has the id, and some libraries
+     * close their connection at such a PUBREL. A client of MQTT 5.0 gets it anyway: the protocol has an answer for an
+     * unknown id, and a known one would count against its Receive Maximum for ever.
+     */
+    private void notFound(long passed) {
+        if (!mayRetire || context.receiver.limitsResends()) {
+            endInherited(passed);
+            return;
+        }
+        owner = null;
+        inheritedAfter = null;
+        context.writer.add(inflight.retire(inflight.reservedId()));
+        clear();
     }
 
     void unsubscribed(QueueName queue) {

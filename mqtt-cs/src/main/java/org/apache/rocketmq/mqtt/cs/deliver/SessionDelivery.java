@@ -216,6 +216,23 @@ public final class SessionDelivery {
         window.mayReserve = isAllowed;
     }
 
+    /** Lets a client's stored session give up a PUBREL: see {@link RepeatedReleases}. To be called before all else is resumed. */
+    public void resumeReleases(SessionState state) {
+        window.resumeReleases(state);
+    }
+
+    /** See {@link RepeatedReleases#inputEnded}. */
+public boolean inputEnded(boolean isBroken, Duration keepAlive) {
+return window.releases != null && window.releases.inputEnded(isBroken, keepAlive);
+    }
+
+    /** Adds to the last changes of a connection what {@link #resumeReleases} needs. To be called once. */
+    public List<SessionChange> withReleases(List<SessionChange> unwritten) {
+        return window.releases == null
+                ? unwritten
+                : Stream.concat(unwritten.stream(), window.releases.lastChanges().stream()).toList();
+    }
+
     /** To be called when the subscriptions are resumed. */
     public void resumeReservedId(SessionState state, Absence absence) {
         ReservedId reserved = SessionField.RESERVED_ID.isIn(state) ? window.reserved() : null;

@@ -131,6 +131,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     /** Null unless the messages before the first answer are limited, and again after that answer. */
 private @Nullable FirstRequest firstRequest;
 
+/** Whether the input that came before the CONNACK is handled. Only for a resumed session. */
+private boolean isPastEarlyInput;
+
 private boolean unflushed;
 
     /** Memory of the answers since the channel was writable. A large message must not stop the reading of pings. */
@@ -283,6 +286,21 @@ private boolean unflushed;
             rulesChanged();
         }
         inbound.release(HoldReason.CONNECTING);
+        if (isResumed) {
+            PortCall.execute(channel.eventLoop(), () -> isPastEarlyInput = true); // behind the task of the decoder
+        }
+    }
+
+    /**
+     * The client has sent DISCONNECT, or its input has ended. If that happened before the CONNACK, for example because
+     * the client did not wait so long, no packet of the gateway has caused it.
+     */
+    private void noteEndOfInput() {
+        if (isPastEarlyInput
+                && phase == Phase.READING
+                && session.delivery.inputEnded(inbound.isBroken(), Duration.ofSeconds(client.keepAliveSeconds()))) {
+            node.connectionLimiter().forgive(client.id()); // a ban would lock it out too
+        }
     }
 
     private void renewed(Accepted login) {
@@ -466,7 +484,8 @@ firstRequest.received(packet);
             endInput(fault);
             return;
         }
-        DisconnectReason reason = disconnects.onDisconnect(packet);
+        noteEndOfInput();
+DisconnectReason reason = disconnects.onDisconnect(packet);
         leaving = reason;
         if (disconnects.endsSession()) {
             ownership.slot().permit.sessionEnds();
@@ -696,9 +715,11 @@ int memory = ClientOutput.memoryOf(bytes);
         } else if (event == RulesChanged.EVENT) {
             rulesChanged();
         } else if (event == ChannelInputShutdownEvent.INSTANCE && channel instanceof FrontConnection) {
-            endInput(DisconnectReason.CONNECTION_LOST); // at once, so that it does not move
+            noteEndOfInput();
+endInput(DisconnectReason.CONNECTION_LOST); // at once, so that it does not move
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
-            ownership.noteClosed();
+            noteEndOfInput();
+ownership.noteClosed();
             loop.brokenLinks()
                     .notice(() -> PortCall.run(() -> endInput(DisconnectReason.CONNECTION_LOST), ownership.owner()));
         } else if (event == ChannelOutputShutdownEvent.INSTANCE) { // a write has failed: read up to the end

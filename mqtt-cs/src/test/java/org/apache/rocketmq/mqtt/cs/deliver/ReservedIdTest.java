@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.cs.Bytes5;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubComp;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubRec;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -161,14 +162,39 @@ final class ReservedIdTest {
     }
 
     @Test
-    void aLaterMessageOfTheQueueReleasesTheId_MQTT_4_3_3_2() {
+    void theIdOfAMessageThatWasNeverPublishedGetsNoPubRelAndNoOtherMessage() {
         crash();
         reconnect();
         assertThat(received()).isEmpty();
-
         next.store("a", "x", 1);
+        assertThat(received()).containsExactly("PUBLISH q1 id=1 a x");
+        client.send(Bytes.pubAck(1), Bytes.disconnect());
+        assertThat(SessionField.RESERVED_ID.isIn(state())).isFalse();
 
-        assertThat(received()).containsExactly("PUBLISH q1 id=1 a x", "PUBREL 3");
+        reconnect();
+        for (int packetId : List.of(1, 2, 4)) {
+            next.store("a", "y", 1);
+            assertThat(received()).containsExactly("PUBLISH q1 id=" + packetId + " a y");
+            client.send(Bytes.pubAck(packetId));
+        }
+    }
+
+    @Test
+    void aLaterMessageOfTheQueueReleasesTheIdOfAnMqtt5Client_MQTT_4_3_3_2() {
+        crash();
+        client = next.open();
+        client.send(Bytes5.resume("c", Bytes5.sessionExpiry(60)));
+        client.ignore();
+        next.store("a", "x", 1);
+        assertThat(client.receivedBytes()).endsWith("62020003");
+    }
+
+    @Test
+    void aLaterMessageOfTheSeriesReleasesTheId_MQTT_4_3_3_2() {
+        crash();
+        reconnect();
+        next.store(message(3));
+        assertThat(received()).containsExactly("PUBREL 3", "PUBLISH q2 id=1 a m3");
     }
 
     @Test

@@ -40,8 +40,14 @@ public record SessionField(QueueName name) {
     /** The packet id that is reserved for an expected message of QoS 2 to the client. */
     public static final SessionField RESERVED_ID = named("$reserved-id");
 
+    /** The repeated PUBREL at which the last connection has ended, and how often the client has closed at it. */
+    public static final SessionField UNANSWERED_RELEASE = named("$unanswered-release");
+
+    /** The packet ids that the client may still hold, although no PUBREL follows. */
+    public static final SessionField RETIRED_IDS = named("$retired-ids");
+
     private static final Set<SessionField> FIXED =
-            Set.of(UNFINISHED_SENDS, UNWANTED_COPIES, NEVER_CONNECTED, RESERVED_ID);
+            Set.of(UNFINISHED_SENDS, UNWANTED_COPIES, NEVER_CONNECTED, RESERVED_ID, UNANSWERED_RELEASE, RETIRED_IDS);
 
     private static final String RETAINED = "$retained-";
 

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a PUBREL from locking a client out. The client sends PUBCOMP and forgets the packet id; the gateway crashes before
+ * it has stored that; the next connection repeats the PUBREL [MQTT-4.4.0-1]. Some libraries close their connection at an
+ * unknown id, and would do so for ever. If the client itself closes {@value #MOST_CLOSES} connections in a row at the same
+ * PUBREL, the session gives that up, and {@linkplain RetiredIds retires} its id.
+ *
+ * <p>A socket that is closed with unread bytes is reset, which looks like a broken link. A reset does not count,
+ * but the next connections get that PUBREL alone, so that they can end with an orderly close: see {@link InflightResender}.
+ *
+ * <p>Owns the PUBRELs of this connection that answer no PUBREC. Event loop only; ends with the session.
+ */
+final class RepeatedReleases {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RepeatedReleases.class);
+    private static final int MOST_CLOSES = 3;
+    
+    private static final SessionField FIELD = SessionField.UNANSWERED_RELEASE;
+
+    // The keys of the field.
+private static final String ID = "id";
+private static final String CLOSES = "closes";
+private static final String ALONE = "alone";
+
+    private final DeliveryContext context;
+    private final Inflight inflight;
+
+    /** When each unanswered PUBREL was sent, in their order. */
+    private final Map<Integer, Long> sentAtNanos = new LinkedHashMap<>(0);
+
+    /** The packet id in the field; 0 if the session has no such field. */
+    private int suspect;
+
+    private long earlierCloses;
+
+    private boolean isSentAlone;
+
+/** The packet id at which the input of this connection has ended; otherwise 0. */
+private int endedAt;
+
+private boolean isReset;
+
+    RepeatedReleases(DeliveryContext context, Inflight inflight) {
+        this.context = context;
+        this.inflight = inflight;
+    }
+
+    void inherit(SessionState state) {
+        Map<String, Long> values = FIELD.valuesIn(state);
+int packetId = values.getOrDefault(ID, 0L).intValue();
+        if (state.inflight().stream().anyMatch(each -> each.packetId() == packetId && each.released())) {
+            suspect = packetId;
+            earlierCloses = values.getOrDefault(CLOSES, 0L);
+isSentAlone = values.getOrDefault(ALONE, 0L) != 0;
+        } else {
+            context.writer.add(FIELD.removal());
+        }
+    }
+
+    /** The packet id of a PUBREL that is sent alone; 0 if there is none. */
+int sentAlone() {
+return isSentAlone ? suspect : 0;
+}
+
+    void sent(int packetId) {
+        sentAtNanos.put(packetId, now());
+    }
+
+    void completed(int packetId) {
+        sentAtNanos.remove(packetId);
+        if (packetId == suspect) {
+            suspect = 0;
+            context.writer.add(FIELD.removal());
+        }
+    }
+
+    /**
+     * The client has sent DISCONNECT, or its input has ended. Returns whether that has happened at a PUBREL.
+     *
+     * @param isBroken whether the socket has reported an error
+     * @param keepAlive a later end may be a time-out of the client; zero if it has none
+     */
+    boolean inputEnded(boolean isBroken, Duration keepAlive) {
+        int packetId = firstUnanswered();
+        Long at = sentAtNanos.get(packetId);
+        if (endedAt == 0 && at != null && (keepAlive.isZero() || now() - at < keepAlive.toNanos())) {
+            endedAt = packetId;
+            isReset = isBroken;
+        }
+        return endedAt != 0;
+    }
+
+    private long now() {
+        return context.loop.executor.ticker().nanoTime();
+    }
+
+    /** A client that has acknowledged a later message only ignores the PUBREL. Returns 0 if there is none. */
+    private int firstUnanswered() {
+        for (int packetId : sentAtNanos.keySet()) {
+            Delivery delivery = inflight.get(packetId);
+            if (delivery != null && !inflight.isSkipped(delivery)) {
+                return packetId;
+            }
+        }
+        return 0;
+    }
+
+    /** For the end of the connection. To be called once. */
+    List<SessionChange> lastChanges() {
+        int packetId = endedAt;
+        if (packetId == 0 || packetId != firstUnanswered()) {
+            return suspect == 0 ? List.of() : List.of(FIELD.removal());
+        }
+        boolean isSame = packetId == suspect;
+        long closes = isReset ? 0 : 1 + (isSame ? earlierCloses : 0);
+        if (closes < MOST_CLOSES) {
+            return List.of(
+                    FIELD.put(ID, packetId),
+                    FIELD.put(CLOSES, closes),
+                    FIELD.put(ALONE, isReset || (isSame && isSentAlone) ? 1 : 0));
+        }
+        context.meters.releasesGivenUp.increment();
+        LOG.debug("client={} packetId={} closes each connection at this PUBREL, which is given up", context.receiver.id(), packetId);
+        return List.of(inflight.retire(packetId), new SessionChange.Completed(packetId), FIELD.removal());
+    }
+}

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.TestClient;
+import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A stored session lacks the PUBCOMP for the packet ids 1 and 2, and a further message waits. */
+final class RepeatedReleasesTest {
+
+    private static final byte[] CONNECT = Bytes.connect("MQTT", 4, 0, 60, Bytes.text("c"));
+    private static final List<String> ALL = List.of("PUBREL 1", "PUBREL 2", "PUBLISH q1 id=3 a later");
+
+    private final FakePorts fakes = new FakePorts();
+    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+    private final List<ChannelPipeline> pipelines = new ArrayList<>();
+    private TestClient client = gateway.open();
+
+    @BeforeEach
+    void leavesTwoReleases() {
+        client.send(CONNECT, Bytes.subscribe(1, "a", 2));
+        gateway.store("a", "m1", 2);
+        gateway.store("a", "m2", 2);
+        client.send(Bytes.pubRec(1), Bytes.pubRec(2));
+        client.drop();
+        gateway.store("a", "later", 1);
+    }
+
+    @AfterEach
+    void releasesAllResources() {
+        gateway.close();
+    }
+
+    /** Returns the packets after the CONNACK. */
+    private List<String> reconnect() {
+        client = gateway.open((pipeline, mqtt) -> pipelines.add(pipeline));
+        client.send(CONNECT);
+        return client.received().stream().skip(1).toList();
+    }
+
+    private void end(String how) {
+        switch (how) {
+            case "closes" -> client.fire(ChannelInputShutdownEvent.INSTANCE);
+            case "disconnects" -> client.send(Bytes.disconnect());
+            case "reset" -> pipelines.get(pipelines.size() - 1).fireExceptionCaught(new IOException("reset"));
+            case "silent" -> gateway.pass(Duration.ofSeconds(91));
+            case "closes late" -> {
+                gateway.pass(Duration.ofSeconds(61));
+                end("closes");
+            }
+            default -> client.drop();
+        }
+        gateway.run();
+        assertThat(client.isOpen()).isFalse();
+    }
+
+    private long givenUp() {
+        return gateway.count("mqtt_discard", "reason", "pubrel_given_up");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"closes", "disconnects"})
+    void theThirdCloseGivesUpOnlyThatPubRel(String how) {
+        assertThat(reconnect()).isEqualTo(ALL);
+        end(how);
+        for (int i = 0; i < 2; i++) {
+            assertThat(reconnect()).containsExactly("PUBREL 1", "PUBREL 2", "PUBLISH q1 id=3 dup a later");
+assertThat(givenUp()).isZero();
+end(how);
+}
+        assertThat(reconnect()).containsExactly("PUBREL 2", "PUBLISH q1 id=3 dup a later");
+        assertThat(givenUp()).isEqualTo(1);
+
+        client.send(Bytes.pubComp(2), Bytes.pubAck(3), Bytes.disconnect());
+        assertThat(reconnect()).isEmpty();
+        gateway.store("a", "new", 2);
+        assertThat(client.received()).as("the client may hold the id 1").containsExactly("PUBLISH q2 id=2 a new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"reset", "silent", "closes late", "vanishes"})
+    void aTimeOutOrABrokenLinkNeverCounts_MQTT_4_4_0_1(String how) {
+        for (String each : List.of(how, how, how, "closes", "closes", how, "closes", "closes")) {
+            assertThat(reconnect()).startsWith("PUBREL 1");
+            end(each);
+        }
+        assertThat(reconnect()).startsWith("PUBREL 1");
+assertThat(givenUp()).isZero();
+}
+
+@Test
+void aClientThatClosesWithUnreadBytesGetsThePubRelAlone() {
+assertThat(reconnect()).isEqualTo(ALL);
+end("reset");
+for (int i = 0; i < 3; i++) {
+assertThat(reconnect()).containsExactly("PUBREL 1");
+end("closes");
+}
+assertThat(reconnect()).containsExactly("PUBREL 2", "PUBLISH q1 id=3 dup a later");
+}
+
+@Test
+void theOtherPacketsFollowThePubComp() {
+assertThat(reconnect()).isEqualTo(ALL);
+end("reset");
+assertThat(reconnect()).containsExactly("PUBREL 1");
+client.send(Bytes.pubComp(1));
+assertThat(client.received()).containsExactly("PUBREL 2", "PUBLISH q1 id=3 dup a later");
+}
+
+    @Test
+    void aClientThatLeftBeforeItsConnAckHasNotClosedAtAPubRel() {
+        for (int i = 0; i < 4; i++) {
+            fakes.claimAnswers.shut();
+            client = gateway.open();
+            client.send(CONNECT, Bytes.disconnect());
+            fakes.claimAnswers.open();
+            gateway.run();
+            assertThat(client.received()).contains("PUBREL 1");
+        }
+        assertThat(givenUp()).isZero();
+    }
+
+    @Test
+    void closesAtDifferentPubRelsDoNotAddUp() {
+        for (int i = 0; i < 4; i++) {
+            assertThat(reconnect()).startsWith(i <= 2 ? "PUBREL 1" : "PUBREL 2");
+            if (i == 2) {
+                client.send(Bytes.pubComp(1));
+            }
+            end("closes");
+        }
+        assertThat(reconnect()).startsWith("PUBREL 2");
+assertThat(givenUp()).isZero();
+    }
+
+    @Test
+    void aClientThatIgnoresAPubRelGetsItsMessages() {
+        assertThat(reconnect()).isEqualTo(ALL);
+        end("reset");
+assertThat(reconnect()).containsExactly("PUBREL 1");
+gateway.pass(InflightResender.LONGEST_PROBE);
+        assertThat(client.received()).containsExactly("PUBREL 2", "PUBLISH q1 id=3 dup a later");
+        client.send(Bytes.pubAck(3));
+        end("closes");
+        assertThat(reconnect()).containsExactly("PUBREL 1", "PUBREL 2");
+    }
+
+    @Test
+    void nothingIsStoredThatAnEarlierReleaseDoesNotKnow() {
+        fakes.cluster.join("earlier", Feature.compatibleWith("5"));
+        for (int i = 0; i < 4; i++) {
+            assertThat(reconnect()).startsWith("PUBREL 1", "PUBREL 2");
+            end("closes");
+        }
+        assertThat(SessionField.allIn(fakes.metadata.state(new ClientId("c")))).isEmpty();
+    }
+
+    @Test
+    void aSessionKeepsItsLatestRetiredIds() {
+        SessionState state = SessionState.EMPTY;
+        for (int packetId = 1; packetId <= RetiredIds.MOST + 2; packetId++) {
+            SessionChange added = new RetiredIds(state).add(packetId);
+            state = state.after(List.of(added));
+        }
+        assertThat(IntStream.rangeClosed(1, 1_000).filter(new RetiredIds(state)::contains))
+                .isEqualTo(IntStream.rangeClosed(3, RetiredIds.MOST + 2).boxed().toList());
+    }
+}
