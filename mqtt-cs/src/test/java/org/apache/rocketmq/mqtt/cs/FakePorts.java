@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -163,6 +165,9 @@ public final class FakePorts {
 
     /** For each stored message of QoS 2, whether subscribers could have got it from memory. */
     public final List<Boolean> qos2FromMemory = new CopyOnWriteArrayList<>();
+
+/** Of each message below QoS 2 that a client has published. */
+public final Queue<PublishHistory> histories = new ConcurrentLinkedQueue<>();
 
     /** The clock of {@link #stalls}. */
     public final AtomicLong stallClock = new AtomicLong();
@@ -411,7 +416,8 @@ public final class FakePorts {
 
         @Override
         public CompletionStage<Void> append(Message message, PublishHistory history) {
-            return appends.pass(() -> store.append(message, history));
+            histories.add(history);
+return appends.pass(() -> store.append(message, history));
         }
 
         @Override

@@ -39,6 +39,11 @@ public final class PublishHistory {
         Map<TopicName, Serial> serials; // null until the first message of QoS 2
 
         volatile boolean isWithdrawn;
+
+        /** Null unless subscribers may have the message that awaits its PUBACK, and its write may wait for others. */
+        @Nullable Runnable hurry;
+
+        boolean isHurried;
         long lastNanos;
 
         Shared(BooleanSupplier isOvertaken, BooleanSupplier allowsQos2) {
@@ -129,6 +134,49 @@ public final class PublishHistory {
             Last last = shared.lastNanos - sinceNanos <= 0 && shared.topics != null ? shared.topics.get(topic) : null;
             shared.lastNanos = nowNanos;
             return last != null && last.period - urgentPeriod >= 0 ? last.broker : null;
+        }
+    }
+
+    /**
+     * Subscribers may get a message of QoS 1 before it is stored.
+     *
+     * @param hurry ends the wait of its write for other messages; any thread
+     */
+    public void offered(Runnable hurry) {
+        boolean isHurried;
+        synchronized (shared) {
+            shared.hurry = hurry;
+            isHurried = shared.isHurried;
+        }
+        if (isHurried) {
+            hurry.run();
+        }
+    }
+
+    /** Whether a message was {@link #offered} since the last PUBACK. */
+    public boolean isOffered() {
+        synchronized (shared) {
+            return shared.hurry != null;
+        }
+    }
+
+    /** Something waits for the next PUBACK. Its message may be offered before or after this call. */
+    public void hurry() {
+        Runnable hurry;
+        synchronized (shared) {
+            hurry = shared.isHurried ? null : shared.hurry;
+            shared.isHurried = true;
+        }
+        if (hurry != null) {
+            hurry.run();
+        }
+    }
+
+    /** A message of QoS 1 has got its answer. */
+    public void answered() {
+        synchronized (shared) {
+            shared.hurry = null;
+            shared.isHurried = false;
         }
     }
 

@@ -81,8 +81,9 @@ final class OfferedMessages {
         } else {
             sources.noteChange(); // later offers must not overtake this one
             offer.hurry().run();
-        }
-    }
+context.output.hurryAck();
+}
+}
 
     /**
      * A session that has changed since the sender got its oldest message may have sent this one from its queue, or may
@@ -92,7 +93,8 @@ final class OfferedMessages {
         return (hold == null || (hold.check == null && hold.sent.size() < MOST))
                 && (!context.writer.isStored() || context.loop.sessions.storesSentAhead())
                 && !context.loop.scheduler.awaitsLease()
-                && window.resender() == null
+                && !context.output.awaitsAck()
+&& window.resender() == null
                 && window.room() > 0
                 && sources.isIdleSince(offer.sinceNanos())
                 && (offer.storedAt() < 0

@@ -41,6 +41,7 @@ final class RecordedAhead {
         final OutgoingMessage head;
         final CachedMessage content;
         boolean mustBeRecorded;
+boolean awaitsAck;
 
         Waiting(OutgoingMessage head, CachedMessage content) {
             this.head = head;
@@ -67,7 +68,14 @@ final class RecordedAhead {
         Waiting next = new Waiting(message.with(content.head()), content);
         waiting.add(next);
         atMostOnce += next.isAtMostOnce() ? 1 : 0;
-        if (message.qos() == Qos.EXACTLY_ONCE) {
+        if (context.output.awaitsAck()) {
+next.awaitsAck = true;
+context.output.afterAck(() -> {
+next.awaitsAck = false;
+proceed();
+});
+}
+if (message.qos() == Qos.EXACTLY_ONCE) {
             next.mustBeRecorded = true;
             context.writer.flush(() -> {
                 next.mustBeRecorded = false;
@@ -139,6 +147,7 @@ final class RecordedAhead {
         Waiting first = waiting.peek();
         return first != null
                 && !first.mustBeRecorded
+&& !first.awaitsAck
                 && !isRereading
                 && (first.isAtMostOnce() || inflight.room(waiting.size() - atMostOnce) > 0)
                 && !context.isClosed()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.AwaitedAck;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -71,7 +72,12 @@ public final class SessionDelivery {
         offered.offer(subscription, offer);
     }
 
-    /** Until {@link #endAllowance}, the window is full after so many messages. To be called before the first one. */
+    /** New messages wait for this PUBACK; for none if it is null. */
+public void follow(@Nullable AwaitedAck ack) {
+context.output.awaitedAck = ack;
+}
+
+/** Until {@link #endAllowance}, the window is full after so many messages. To be called before the first one. */
     public void allowOnly(int messages) {
         window.allowOnly(messages);
     }
@@ -445,13 +451,35 @@ return window.releases != null && window.releases.inputEnded(isBroken, keepAlive
         await(new KnownMessagesWait(context.loop.queues.recentPoint(), task), areWanted);
     }
 
-    /** The same for the messages of an absence at working brokers. They need no route if its end is known. */
-    public void afterAbsence(Absence absence, Runnable task, BooleanSupplier hasMetadata) {
+    /**
+     * The same for the messages of an absence at working brokers. They need no route if its end is known.
+     *
+     * @param holdsPubAck whether a PUBACK waits for the task. One batch can have the end of the backlog and the answer to that
+     *     message, so the task then runs before the first newer message
+     */
+    public void afterAbsence(Absence absence, Runnable task, BooleanSupplier hasMetadata, BooleanSupplier holdsPubAck) {
         Map<String, Long> ends = new HashMap<>(absence.memory().end().marks());
         ends.keySet().removeIf(context.loop.queues::hasFailed);
         ends.replaceAll((broker, end) ->
                 end == StartPoint.UNKNOWN ? context.loop.queues.recentPoint().at(broker) + 1 : end);
-        await(new KnownMessagesWait(new StartPoint(ends), task), hasMetadata);
+        KnownMessagesWait wait = new KnownMessagesWait(new StartPoint(ends), () -> {
+            context.output.beforeSend = null;
+            task.run();
+        });
+        context.output.beforeSend = source -> {
+            if (holdsPubAck.getAsBoolean() && followsAllBefore(source, wait.known)) {
+                wait.end();
+            }
+        };
+        await(wait, hasMetadata);
+    }
+
+    /** Only subscriptions send the messages of a broker in the order of its log. */
+    private boolean followsAllBefore(Delivery.Source source, StartPoint point) {
+        return source instanceof Delivery.Queued queued
+                && point.marks().containsKey(queued.broker())
+                && queued.place() >= point.at(queued.broker())
+                && subscriptions.stream().anyMatch(each -> each.isOrdered && each.queue.equals(queued.queue()));
     }
 
     private void await(KnownMessagesWait wait, BooleanSupplier areWanted) {

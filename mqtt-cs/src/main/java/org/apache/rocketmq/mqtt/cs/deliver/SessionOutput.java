@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.AwaitedAck;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the messages of one session to its outlet. A message of QoS 2 waits until the session store has recorded it,
- * and all later ones wait behind it. Event loop only; ends with the session.
+ * and all later ones wait behind it. In the same way, messages wait for an {@link AwaitedAck}. Event loop only; ends with the session.
  */
 final class SessionOutput {
 
@@ -35,6 +38,15 @@ final class SessionOutput {
 
     /** Messages that wait until the first of them is recorded; null if none wait. */
     private @Nullable ArrayDeque<Unrecorded> unrecorded;
+
+    /** False if they wait only for a PUBACK. */
+    private boolean mustRecord;
+
+    /** Null unless the client may wait for a PUBACK. */
+    @Nullable AwaitedAck awaitedAck;
+
+    /** Null unless answers to the client wait for its backlog. Gets the source of each message before that is written. */
+    @Nullable Consumer<Delivery.Source> beforeSend;
 
     private long unrecordedBytes;
     private int largestSent;
@@ -64,7 +76,8 @@ final class SessionOutput {
     /** Writes a message, or keeps it if it, or one before it, must be recorded first. */
     void write(OutgoingMessage message) {
         count(message);
-        if (unrecorded != null || (message.qos() == Qos.EXACTLY_ONCE && writer.isStored())) {
+        mustRecord |= message.qos() == Qos.EXACTLY_ONCE && writer.isStored();
+if (unrecorded != null || mustRecord || awaitsAck()) {
             keep(message, () -> true);
         } else {
             send(message);
@@ -78,7 +91,8 @@ final class SessionOutput {
      */
     void writeWhenMoved(OutgoingMessage message, BooleanSupplier isOfSession) {
         count(message);
-        keep(message, isOfSession);
+mustRecord = true;
+keep(message, isOfSession);
     }
 
     private void keep(OutgoingMessage message, BooleanSupplier isOfSession) {
@@ -104,6 +118,9 @@ final class SessionOutput {
     }
 
     private void send(OutgoingMessage message) {
+if (beforeSend != null) {
+beforeSend.accept(message.source());
+}
         largestSent = Math.max(largestSent, message.message().weight());
         if (!receiver.id().equals(message.message().publisher())) {
             hasSentForeign = true;
@@ -157,7 +174,34 @@ final class SessionOutput {
 
     /** Records the messages that wait, sends them and runs the callback. */
     void record(Runnable onSent) {
-        writer.flush(() -> sendRecorded(onSent));
+        afterAck(() -> {
+            if (mustRecord) {
+                writer.flush(() -> sendRecorded(onSent));
+            } else {
+                sendRecorded(onSent);
+            }
+        });
+    }
+
+    /** Whether a new message may answer one of the client that has no PUBACK yet. */
+    boolean awaitsAck() {
+        return awaitedAck != null && awaitedAck.holdsBack();
+    }
+
+    /** Runs a task when the messages that were found so far cannot overtake a PUBACK; perhaps at once. */
+    void afterAck(Runnable task) {
+        if (awaitedAck == null) {
+            task.run();
+        } else {
+            awaitedAck.after(task);
+        }
+    }
+
+    /** A message for the client is on its way. */
+    void hurryAck() {
+        if (awaitedAck != null) {
+            awaitedAck.hurry();
+        }
     }
 
     private void sendRecorded(Runnable onSent) {
@@ -229,6 +273,7 @@ final class SessionOutput {
             unrecorded.forEach(each -> each.content.release());
         }
         unrecorded = null;
-        unrecordedBytes = 0;
+unrecordedBytes = 0;
+mustRecord = false;
     }
 }

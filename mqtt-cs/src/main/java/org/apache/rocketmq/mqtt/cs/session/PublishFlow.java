@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.cs.session.publish.AnswerHold;
+import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.codec.StrictStrings;
 import static org.apache.rocketmq.mqtt.cs.ProtocolOptions.MAX_UNRELEASED;
 
@@ -60,7 +63,8 @@ final class PublishFlow {
     private final NodeServices node;
     private final SessionWriter writer;
     private final PendingRequests requests;
-    private final Runnable onFinished;
+    private final SessionDelivery delivery;
+private final Runnable onFinished;
     private final Origin.Published origin;
     private final PublishStore store;
     private final AckQueue pubAcks;
@@ -69,6 +73,11 @@ final class PublishFlow {
 
     /** Null until the client publishes. */
     private @Nullable PublishHistory history;
+
+    /** Null unless the first of the {@link #pubAcks} was added when there was no other. */
+    private @Nullable AnswerHold answers;
+
+    private boolean hasSentPubAck;
 
     private final ConnectionSlot slot;
 
@@ -100,8 +109,10 @@ final class PublishFlow {
             NodeServices node,
             ConnectionSlot slot,
             SessionWriter writer,
-            PendingRequests requests,
-            Runnable onFinished) {
+SessionDelivery delivery,
+PendingRequests requests,
+Runnable onFinished) {
+this.delivery = delivery;
         this.connection = connection;
         this.node = node;
         this.writer = writer;
@@ -207,7 +218,8 @@ final class PublishFlow {
     }
 
     void close() {
-        permit.close();
+permit.close();
+endHold();
         MessageHold hold = slot.hold;
         if (hold != null) {
             hold.close();
@@ -256,10 +268,51 @@ final class PublishFlow {
         PublishHistory present = history(); // a message that waits must not enter the next one
         switch (publish.qos()) {
             case AT_MOST_ONCE -> storeAndAcknowledge(publish, null, message -> store(publish, message, present));
-            case AT_LEAST_ONCE ->
-                storeAndAcknowledge(publish, pubAcks.add(packetId), message -> store(publish, message, present));
+            case AT_LEAST_ONCE -> {
+holdAnswers(present);
+storeAndAcknowledge(publish, pubAcks.add(packetId), message -> store(publish, message, present));
+}
             case EXACTLY_ONCE -> storeOnce(publish);
         }
+    }
+
+    private void holdAnswers(PublishHistory present) {
+        if (answers != null) {
+            answers.followed();
+        } else if (pubAcks.isEmpty()) {
+            answers = new AnswerHold(connection, present, this::brokersAnswer);
+            delivery.follow(answers);
+        }
+    }
+
+    private boolean brokersAnswer() {
+        LightQueues queues = node.ports().queues();
+        return node.ports().nodes().isLeaseSure()
+                && queues.recentPoint().marks().keySet().stream().noneMatch(queues::hasFailed);
+    }
+
+    /** A message is finished. Its PUBACK may wait for an earlier one. */
+private void releaseAnswers(Publish publish, @Nullable PendingAck ack) {
+if (publish.qos() != Qos.AT_LEAST_ONCE || ack == null || !ack.isSent()) {
+            return;
+        }
+        hasSentPubAck = true;
+        history().answered();
+        endHold();
+    }
+
+    private void endHold() {
+        AnswerHold ended = answers;
+        answers = null;
+        if (ended != null) {
+            delivery.follow(null);
+            ended.end();
+        }
+    }
+
+    /** Whether the connection was given a PUBACK. */
+    boolean hasSentPubAck() {
+        return hasSentPubAck;
     }
 
     private @Nullable Refusal check(Publish publish) {
@@ -525,13 +578,15 @@ case BAD_PROPERTY -> ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
                 stored -> {
                     if (ack != null) {
                         ack.stored();
-                    }
-                    finished(size);
+}
+releaseAnswers(publish, ack);
+finished(size);
                 },
                 fault -> {
                     try {
                         notStored(publish, message, ack, fault);
-                    } finally {
+releaseAnswers(publish, ack);
+} finally {
                         finished(size);
                     }
                 });

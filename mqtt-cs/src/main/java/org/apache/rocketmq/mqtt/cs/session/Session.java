@@ -150,7 +150,7 @@ final class Session {
         this.subscriptions = new Subscriptions(context);
         this.steps = new SubscribeSteps(context, subscriptions);
 
-        this.publishes = new PublishFlow(connection, node, ownership.slot(), writer, requests, onFinished);
+        this.publishes = new PublishFlow(connection, node, ownership.slot(), writer, delivery, requests, onFinished);
         if (ownership.expirySeconds == 0) {
             ownership.slot().permit.sessionEnds();
         }
@@ -293,7 +293,7 @@ final class Session {
     private CompletionStage<Void> afterBacklog(CompletionStage<Void> resent, Absence absence) {
         CompletableFuture<Void> sent = new CompletableFuture<>();
         CompletionStage<Void> unused = resent.thenRun(() -> delivery.afterAbsence(
-                absence, () -> sent.complete(null), node.ports().nodes()::isLeaseSure));
+                absence, () -> sent.complete(null), node.ports().nodes()::isLeaseSure, publishes::hasSentPubAck));
         return sent;
     }
 

@@ -30,6 +30,7 @@ public final class AckQueue {
     public final class PendingAck {
         private final int packetId;
         private boolean answered;
+private boolean isSent;
         private int reasonCode;
         private String reason = "";
         private @Nullable PendingAck next;
@@ -49,7 +50,11 @@ public final class AckQueue {
             answer(why);
         }
 
-        private void answer(int code) {
+        public boolean isSent() {
+return isSent;
+}
+
+private void answer(int code) {
             answered = true;
             reasonCode = code;
             sendAnswered();
@@ -74,7 +79,8 @@ public final class AckQueue {
             if (first == null) {
                 last = null;
             }
-            connection.send(new Ack(type, ack.packetId, ack.reasonCode, ack.reason));
+            ack.isSent = true;
+connection.send(new Ack(type, ack.packetId, ack.reasonCode, ack.reason));
         }
     }
 
