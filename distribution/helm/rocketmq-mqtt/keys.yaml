@@ -123,7 +123,9 @@ receiveMaximum: plain
 maxTopicLength: plain
 maxTopicLevels: plain
 maxClientIdLength: plain
+strictStrings: plain
 maxInflight: plain
+maxMessagesBeforeFirstAnswer: plain
 retryIntervalSeconds: plain
 maxRetryTime: plain
 commitIntervalMs: plain

@@ -23,8 +23,8 @@ public record ProtocolOptions(
         int receiveMaximum,
         boolean hasPrivateP2p,
         boolean dropsDenied,
-boolean hasStrictStrings,
-int maxBeforeFirstAnswer) {
+        boolean hasStrictStrings,
+        int maxBeforeFirstAnswer) {
 
     /** Most packet ids of QoS 2 that a persistent session stores. */
     public static final int MAX_UNRELEASED = 16_384;
@@ -59,7 +59,16 @@ int maxBeforeFirstAnswer) {
             int receiveMaximum,
             boolean hasPrivateP2p,
             boolean dropsDenied) {
-        this(aliasOffer, endsEmptyGroups, hidesDenials, mergesOverlaps, receiveMaximum, hasPrivateP2p, dropsDenied, false, 0);
+        this(
+                aliasOffer,
+                endsEmptyGroups,
+                hidesDenials,
+                mergesOverlaps,
+                receiveMaximum,
+                hasPrivateP2p,
+                dropsDenied,
+                false,
+                0);
     }
 
     /** Which MQTT 5.0 clients get a Topic Alias Maximum in their CONNACK. */

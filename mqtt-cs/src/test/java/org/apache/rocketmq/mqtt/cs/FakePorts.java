@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -166,8 +166,8 @@ public final class FakePorts {
     /** For each stored message of QoS 2, whether subscribers could have got it from memory. */
     public final List<Boolean> qos2FromMemory = new CopyOnWriteArrayList<>();
 
-/** Of each message below QoS 2 that a client has published. */
-public final Queue<PublishHistory> histories = new ConcurrentLinkedQueue<>();
+    /** Of each message below QoS 2 that a client has published. */
+    public final Queue<PublishHistory> histories = new ConcurrentLinkedQueue<>();
 
     /** The clock of {@link #stalls}. */
     public final AtomicLong stallClock = new AtomicLong();
@@ -417,7 +417,7 @@ public final Queue<PublishHistory> histories = new ConcurrentLinkedQueue<>();
         @Override
         public CompletionStage<Void> append(Message message, PublishHistory history) {
             histories.add(history);
-return appends.pass(() -> store.append(message, history));
+            return appends.pass(() -> store.append(message, history));
         }
 
         @Override

@@ -56,7 +56,8 @@ final class LimitKeys {
     static final KeySection DELIVERY = new KeySection(CONNECT, "Delivery to clients");
     static final Key<Integer> MAX_INFLIGHT = DELIVERY.key("maxInflight", "32", Syntax.number(1, 65_535))
             .describe("Messages of QoS 1 and 2 that a client may receive before it acknowledges the first of them.");
-    static final Key<Integer> MAX_BEFORE_FIRST_ANSWER = DELIVERY.key("maxMessagesBeforeFirstAnswer", "0", Syntax.number(0, 65_535))
+    static final Key<Integer> MAX_BEFORE_FIRST_ANSWER = DELIVERY.key(
+                    "maxMessagesBeforeFirstAnswer", "0", Syntax.number(0, 65_535))
             .describe(
                     "Messages of QoS 1 and 2 that a resumed session of MQTT 3.x gets before the answer to its first packet, such as a SUBACK; 0: no limit. The shipped `conf/connect.conf` sets 20.");
     static final Key<Duration> RETRY_INTERVAL = DELIVERY.key("retryIntervalSeconds", "30", Syntax.seconds(1, 86_400))

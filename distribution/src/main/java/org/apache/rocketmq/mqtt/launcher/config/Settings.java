@@ -433,8 +433,8 @@ public record Settings(
                 checked.get(LimitKeys.RECEIVE_MAXIMUM),
                 checked.get(AclKeys.PRIVATE_P2P),
                 checked.get(AclKeys.DROP_DENIED),
-checked.get(LimitKeys.STRICT_STRINGS),
-checked.get(LimitKeys.MAX_BEFORE_FIRST_ANSWER));
+                checked.get(LimitKeys.STRICT_STRINGS),
+                checked.get(LimitKeys.MAX_BEFORE_FIRST_ANSWER));
         settings.restarts = new RestartSettings(
                 checked.get(ListenerKeys.DRAIN_WILL_DELAY),
                 checked.get(ListenerKeys.MOVE_TIMEOUT),

@@ -83,7 +83,7 @@ public final class EvidenceFinder {
         omissions.find(client, question.broker, question.position, question.qos).forEach((queue, why) -> {
             omitted.put(queue.value(), forAllReleases(why));
             if (why.limit() != null || why == Omission.DISALLOWED_TOPIC) {
-discards.put(queue.value(), why);
+                discards.put(queue.value(), why);
             }
         });
         Map<String, Move> moves = new HashMap<>();
@@ -108,7 +108,9 @@ discards.put(queue.value(), why);
 
     /** Earlier releases ignore a value that they do not know, and would call its message delivered. */
     private static Omission forAllReleases(Omission why) {
-        return why == Omission.REFUSED || why == Omission.DISALLOWED_TOPIC || why.limit() != null ? Omission.NOT_REPEATED : why;
+        return why == Omission.REFUSED || why == Omission.DISALLOWED_TOPIC || why.limit() != null
+                ? Omission.NOT_REPEATED
+                : why;
     }
 
     private static List<Change> changes(List<SubscriptionHistory.Change> changes, Question question) {

@@ -105,8 +105,9 @@ record PastDelivery(Found message, Evidence evidence) {
         return switch (why) {
             case EXPIRED -> match.is(Verdict.EXPIRED, "The message expired before it was sent.");
             case LARGER_THAN_ACCEPTED -> match.is(Verdict.SKIPPED, "The message is larger than the client accepts.");
-            case DISALLOWED_TOPIC -> match.is(Verdict.SKIPPED, "The topic has a character that strictStrings keeps from clients.");
-case DENIED -> match.is(Verdict.SKIPPED, "The access rules did not let the client read the topic.");
+            case DISALLOWED_TOPIC ->
+                match.is(Verdict.SKIPPED, "The topic has a character that strictStrings keeps from clients.");
+            case DENIED -> match.is(Verdict.SKIPPED, "The access rules did not let the client read the topic.");
             case TOO_OLD, TOO_MANY, SUPERSEDED -> match.wasDiscarded(why);
             case OWN -> match.is(Verdict.SKIPPED, Match.OWN);
             case STORED_WHILE_AWAY, AWAY_AT_QOS_0 -> atMostOnce(match);

@@ -41,7 +41,8 @@ public final class PublishHistory {
         volatile boolean isWithdrawn;
 
         /** Null unless subscribers may have the message that awaits its PUBACK, and its write may wait for others. */
-        @Nullable Runnable hurry;
+        @Nullable
+        Runnable hurry;
 
         boolean isHurried;
         long lastNanos;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.access;
 
-import org.apache.rocketmq.mqtt.common.model.PublishProperties;
-import org.apache.rocketmq.mqtt.cs.codec.StrictStrings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -17,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.internal.topic.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.topic.FilterComparison;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
@@ -34,6 +33,7 @@ import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.EventLog;
 import org.apache.rocketmq.mqtt.cs.LogText;
+import org.apache.rocketmq.mqtt.cs.codec.StrictStrings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +61,7 @@ public final class Permissions {
     private final EventLog events;
     private final Counter authorizerFailures;
     private final Counter unsupported;
-private final Counter refusedStrings;
+    private final Counter refusedStrings;
     private final LogThrottle unsupportedLog;
     private final LogThrottle authorizerLog;
 
@@ -115,7 +115,7 @@ private final Counter refusedStrings;
                 .with(ThrottleReason.class, tag -> meters.counter("mqtt_slowed", "reason", tag));
         this.authorizerFailures = meters.counter("mqtt_authorizer_failures");
         this.unsupported = meters.counter("mqtt_unsupported_topics");
-this.refusedStrings = meters.counter("mqtt_refused_strings");
+        this.refusedStrings = meters.counter("mqtt_refused_strings");
     }
 
     /** Returns why a message may not be published; null if it may. Rules see a delayed message without its prefix. */
@@ -363,7 +363,10 @@ this.refusedStrings = meters.counter("mqtt_refused_strings");
         refusedStrings.increment();
         if (unsupportedLog.isDue()) {
             LOG.info(
-                    "client={} topic={} refused by strictStrings: {}", LogText.of(client.value()), LogText.of(topic.value()), fault);
+                    "client={} topic={} refused by strictStrings: {}",
+                    LogText.of(client.value()),
+                    LogText.of(topic.value()),
+                    fault);
         }
         return new Refusal(ofTopic != null ? Refusal.Kind.UNSUPPORTED : Refusal.Kind.BAD_PROPERTY, fault);
     }

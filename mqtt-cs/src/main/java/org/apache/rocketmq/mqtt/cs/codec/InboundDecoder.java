@@ -43,7 +43,7 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
     /** The client has shut down its output; the gateway's side stays open until all packets are handled. */
     private boolean inputEnded;
 
-private boolean isBroken;
+    private boolean isBroken;
 
     protected InboundDecoder(Channel channel, IncompletePackets incompletePackets) {
         this.channel = channel;
@@ -105,7 +105,7 @@ private boolean isBroken;
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable fault) {
         isBroken |= !inputEnded && fault instanceof IOException; // after a failed write, a read finds no error
-if (isFailedWrite(fault)) { // the socket may still have packets, and a read finds their end
+        if (isFailedWrite(fault)) { // the socket may still have packets, and a read finds their end
             LOG.debug("remote={} write failed: {}", channel.remoteAddress(), fault.toString());
         } else if (fault instanceof IOException) {
             LOG.debug("remote={} connection broken: {}", channel.remoteAddress(), fault.toString());
@@ -212,11 +212,11 @@ if (isFailedWrite(fault)) { // the socket may still have packets, and a read fin
     }
 
     @Override
-public boolean isBroken() {
-return isBroken;
-}
+    public boolean isBroken() {
+        return isBroken;
+    }
 
-/** Whether the last packets are being handled, so that a hold has no effect. */
+    /** Whether the last packets are being handled, so that a hold has no effect. */
     public boolean isEnding() {
         return inputEnded || draining || finished;
     }

@@ -45,11 +45,11 @@ public interface InboundFlow {
     boolean isHeldFor(HoldReason reason);
 
     /** Whether the input has ended with an error of the socket, and not because the client closed it. */
-default boolean isBroken() {
-return false;
-}
+    default boolean isBroken() {
+        return false;
+    }
 
-/** Whether the gateway has paused reading for its own reasons, so that it does not notice the client's packets. */
+    /** Whether the gateway has paused reading for its own reasons, so that it does not notice the client's packets. */
     default boolean isThrottled() {
         return isHeldFor(HoldReason.UNANSWERED)
                 || isHeldFor(HoldReason.LOOP_FULL)

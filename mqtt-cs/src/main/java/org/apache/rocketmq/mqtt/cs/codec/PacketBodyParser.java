@@ -306,10 +306,10 @@ final class PacketBodyParser {
             in.fail(Fault.Kind.PROTOCOL, "Subscription Identifier: 0 (expected: at least 1)");
         }
         if (isEmptyInMqtt31(in)) {
-return new Packet.Subscribe(packetId, List.of(), List.of());
-}
-expectFilter(in);
-List<Subscription> requests = new ArrayList<>(1);
+            return new Packet.Subscribe(packetId, List.of(), List.of());
+        }
+        expectFilter(in);
+        List<Subscription> requests = new ArrayList<>(1);
         do { // at least one [MQTT-3.8.3-3]
             TopicFilter filter = in.topicFilter();
             int options = in.oneByte();
@@ -375,10 +375,10 @@ List<Subscription> requests = new ArrayList<>(1);
         int packetId = in.packetId();
         properties(in, OF_UNSUBSCRIBE);
         if (isEmptyInMqtt31(in)) {
-return new Packet.Unsubscribe(packetId, List.of());
-}
-expectFilter(in);
-List<TopicFilter> filters = new ArrayList<>(1);
+            return new Packet.Unsubscribe(packetId, List.of());
+        }
+        expectFilter(in);
+        List<TopicFilter> filters = new ArrayList<>(1);
         do { // at least one [MQTT-3.10.3-2]
             TopicFilter filter = in.topicFilter();
             if (filter == null) {

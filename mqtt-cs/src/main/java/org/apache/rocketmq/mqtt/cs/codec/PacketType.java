@@ -26,7 +26,6 @@ public enum PacketType {
 
     private static final int ANY = -1;
     private static final PacketType[] BY_NUMBER = values();
-    
 
     /**
      * Allows the longest will message, and 16 KB for all other fields. The specification allows five fields of 64 KB
@@ -74,7 +73,9 @@ public enum PacketType {
         if (this == PUBLISH) {
             return PacketBodyParser.publishFlagsFault(actual, Dialect.isTolerant(dialect));
         }
-        return actual == flags || Dialect.isTolerant(dialect) ? null : this + " flags: " + actual + " (expected: " + flags + ") [MQTT-2.2.2-2]";
+        return actual == flags || Dialect.isTolerant(dialect)
+                ? null
+                : this + " flags: " + actual + " (expected: " + flags + ") [MQTT-2.2.2-2]";
     }
 
     /** Returns why the remaining length is invalid; null if it is valid. */
@@ -100,9 +101,9 @@ public enum PacketType {
     Packet parse(FieldReader in, int actualFlags) {
         Packet packet = Objects.requireNonNull(parser).parse(this, in, actualFlags);
         if (ignoresRest(in.dialect)) {
-in.skipRest();
-}
-in.expectEnd();
+            in.skipRest();
+        }
+        in.expectEnd();
         return in.fault() == null ? packet : null;
     }
 

@@ -52,11 +52,11 @@ public record Formats(Nodes nodes) {
     }
 
     /** Whether the next gateway of a session leaves a packet id unused whose PUBREL was given up. */
-public boolean hasRetiredIds() {
-return nodes.allSupport(Feature.FORMAT_6);
-}
+    public boolean hasRetiredIds() {
+        return nodes.allSupport(Feature.FORMAT_6);
+    }
 
-/** Earlier releases forget in a crash that they have sent a message of QoS 2 from memory. */
+    /** Earlier releases forget in a crash that they have sent a message of QoS 2 from memory. */
     public boolean sendsQos2FromMemory() {
         return nodes.allSupport(Feature.FLEETS);
     }

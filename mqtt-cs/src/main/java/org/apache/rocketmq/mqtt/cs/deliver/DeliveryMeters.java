@@ -32,7 +32,7 @@ public final class DeliveryMeters {
     public final Counter deadLetterCycles;
     public final Counter overMaxLength;
     final Counter overdueQos2;
-final Counter releasesGivenUp;
+    final Counter releasesGivenUp;
     final Counter lateAcks;
     final Counter acknowledgedCopies;
     final Counter windowsFull;
@@ -75,7 +75,7 @@ final Counter releasesGivenUp;
         overMaxLength = meters.discard("queue_max_length");
         overdueQos2 = meters.counter("mqtt_overdue", "qos", "2");
         releasesGivenUp = meters.discard("pubrel_given_up");
-acknowledgedCopies = meters.counter("mqtt_set_aside_not_wanted");
+        acknowledgedCopies = meters.counter("mqtt_set_aside_not_wanted");
         windowsFull = meters.counter("mqtt_windows_full");
         lateAcks = meters.counter("mqtt_acks_late");
         orderGivenUp = meters.counter("mqtt_order_given_up");
@@ -100,7 +100,7 @@ acknowledgedCopies = meters.counter("mqtt_set_aside_not_wanted");
                 case TOO_MANY -> meters.discard("backlog_max_messages");
                 case SUPERSEDED -> meters.discard("backlog_latest_only");
                 case DISALLOWED_TOPIC -> meters.discard("disallowed_topic");
-case DENIED -> meters.discard("no_longer_allowed");
+                case DENIED -> meters.discard("no_longer_allowed");
                 case NOT_REPEATED, RETAINED_INSTEAD, OWN, REFUSED -> null;
             };
             if (counter != null) {

@@ -66,7 +66,7 @@ public record DeliveryMove(SessionDelivery delivery) {
         return !delivery.context.output.isWaiting()
                 && !delivery.awaitsPlaces()
                 && !delivery.window.isSettingAside()
-&& !delivery.window.holdsReleases()
+                && !delivery.window.holdsReleases()
                 && !(delivery.window.hasRecordedAhead()
                         && delivery.window.ahead().hasAtMostOnce());
     }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import org.apache.rocketmq.mqtt.common.model.SessionState;
-import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import io.netty.util.collection.IntObjectHashMap;
 import java.util.Collections;
 import java.util.Comparator;
@@ -20,6 +18,8 @@ import org.apache.rocketmq.mqtt.common.internal.state.RetainedReference;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Delivery.Source;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.cs.Gauge;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.DeliveryMemory;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.Fingerprint;
@@ -62,9 +62,9 @@ final class Inflight {
     private boolean isReservedIdInherited;
 
     /** Null if there are none. */
-private @Nullable RetiredIds retired;
+    private @Nullable RetiredIds retired;
 
-private long bytesInMemory;
+    private long bytesInMemory;
     private long retainedBytes;
     private long lastNumber;
     /** The highest number of a message that the client has acknowledged. */
@@ -94,7 +94,7 @@ private long bytesInMemory;
     int room(int unsent) {
         int inherited = isReservedIdInherited && window > 1 ? 1 : 0; // other messages may be before it in the log
         int room = window - deliveries.size() - givenBack.size() - inherited + overdue.size() + unsent;
-return Math.max(0, retired == null ? room : Math.min(room, freePacketIds()));
+        return Math.max(0, retired == null ? room : Math.min(room, freePacketIds()));
     }
 
     int freePacketIds() {
@@ -130,7 +130,7 @@ return Math.max(0, retired == null ? room : Math.min(room, freePacketIds()));
                 || moved.containsKey(lastId)
                 || givenBack.contains(lastId)
                 || lastId == reservedId
-|| (retired != null && retired.contains(lastId)));
+                || (retired != null && retired.contains(lastId)));
         return lastId;
     }
 

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import io.netty.util.concurrent.Future;
-import java.util.function.IntConsumer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 import org.apache.rocketmq.mqtt.common.internal.port.Receipts;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -41,13 +41,13 @@ final class InflightResender {
 
     private static final Logger LOG = LoggerFactory.getLogger(InflightResender.class);
 
-/** The time in which a device answers a PUBREL that has arrived, or closes its connection. */
-static final Duration LONGEST_PROBE = Duration.ofSeconds(2);
+    /** The time in which a device answers a PUBREL that has arrived, or closes its connection. */
+    static final Duration LONGEST_PROBE = Duration.ofSeconds(2);
 
     private final DeliveryContext context;
     private final Inflight inflight;
     private final Options options;
-private final IntConsumer sendRelease;
+    private final IntConsumer sendRelease;
     private final BiConsumer<Delivery, Omission> onDropped;
     private final Runnable onRoom;
     /** Messages that are not sent again yet. */
@@ -63,7 +63,7 @@ private final IntConsumer sendRelease;
 
     private final Map<MessageSource, Runnable> heldUp = new LinkedHashMap<>(0);
     private int reads;
-private int allowance;
+    private int allowance;
     private boolean sending;
     private boolean waitsForRetry;
     private boolean waitsForWindow;
@@ -94,10 +94,10 @@ private int allowance;
             DeliveryContext context,
             Inflight inflight,
             Options options,
-IntConsumer sendRelease,
-BiConsumer<Delivery, Omission> onDropped,
-Runnable onRoom) {
-this.sendRelease = sendRelease;
+            IntConsumer sendRelease,
+            BiConsumer<Delivery, Omission> onDropped,
+            Runnable onRoom) {
+        this.sendRelease = sendRelease;
         this.onRoom = onRoom;
         this.context = context;
         this.inflight = inflight;
@@ -118,7 +118,8 @@ this.sendRelease = sendRelease;
         deliveries.stream().filter(each -> !each.released()).forEach(pending::add);
         List<Delivery> released = deliveries.stream().filter(Delivery::released).toList();
         if (released.stream().anyMatch(each -> each.packetId() == suspect)) {
-            List<Delivery> others = released.stream().filter(each -> each.packetId() != suspect).toList();
+            List<Delivery> others =
+                    released.stream().filter(each -> each.packetId() != suspect).toList();
             probe = new Probe(suspect, others, context.schedule(LONGEST_PROBE, this::endProbe));
             sendRelease.accept(suspect);
             context.output.flush();
@@ -143,10 +144,10 @@ this.sendRelease = sendRelease;
     /** @param released in the order of their PUBRECs [MQTT-4.6.0-4] */
     private void sendAll(List<Delivery> released) {
         for (Delivery each : released) {
-if (inflight.get(each.packetId()) != null) { // a PUBCOMP of the last connection may have come
-sendRelease.accept(each.packetId());
-}
-}
+            if (inflight.get(each.packetId()) != null) { // a PUBCOMP of the last connection may have come
+                sendRelease.accept(each.packetId());
+            }
+        }
         context.output.flush();
         readAll();
     }
@@ -199,9 +200,9 @@ sendRelease.accept(each.packetId());
     }
 
     void close() {
-if (probe != null) {
-probe.timer.cancel(false);
-}
+        if (probe != null) {
+            probe.timer.cancel(false);
+        }
         List.copyOf(pending).forEach(this::forget);
     }
 
@@ -238,8 +239,8 @@ probe.timer.cancel(false);
     /** The client has acknowledged a message, or its outlet is writable again. */
     void proceed() {
         if (probe != null && inflight.get(probe.packetId) == null) {
-endProbe();
-} else if ((waitsForWindow || waitsForOutlet) && !sending && !context.isClosed()) {
+            endProbe();
+        } else if ((waitsForWindow || waitsForOutlet) && !sending && !context.isClosed()) {
             sendRead();
         } else if (!sending) {
             pending.removeIf(this::isAcknowledged);
@@ -247,11 +248,11 @@ endProbe();
     }
 
     void endAllowance() {
-allowance = Integer.MAX_VALUE;
-proceed();
-}
+        allowance = Integer.MAX_VALUE;
+        proceed();
+    }
 
-boolean isDone() {
+    boolean isDone() {
         return pending.isEmpty() && onFirstAttempt == null && !sending && !isDelayed();
     }
 
@@ -329,8 +330,8 @@ boolean isDone() {
             return false;
         }
         pending.remove(delivery);
-allowance--;
-if (inflight.isUnchanged(delivery)) {
+        allowance--;
+        if (inflight.isUnchanged(delivery)) {
             if (message == null || whole == null) {
                 expired(delivery);
             } else {
@@ -368,11 +369,11 @@ if (inflight.isUnchanged(delivery)) {
             return;
         }
         boolean isTooOld = isTooOld(delivery, stored);
-if (isTooOld || !context.omissions.acceptsTopic(stored.message())) {
-Omission why = isTooOld ? Omission.TOO_OLD : Omission.DISALLOWED_TOPIC;
-context.omissions.count(why, 1);
-context.omissions.trace(stored.message(), why);
-onDropped.accept(delivery, why);
+        if (isTooOld || !context.omissions.acceptsTopic(stored.message())) {
+            Omission why = isTooOld ? Omission.TOO_OLD : Omission.DISALLOWED_TOPIC;
+            context.omissions.count(why, 1);
+            context.omissions.trace(stored.message(), why);
+            onDropped.accept(delivery, why);
             return;
         }
         Message message = options.shown(delivery, stored);

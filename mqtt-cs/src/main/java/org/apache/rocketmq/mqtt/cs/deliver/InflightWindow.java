@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import org.apache.rocketmq.mqtt.common.model.SessionState;
-import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.state.RetainedReference;
+import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -16,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.deliver.AckTimeouts.Wait;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.DeliveryMemory;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class InflightWindow {
 
     private static final Logger LOG = LoggerFactory.getLogger(InflightWindow.class);
-private static final int UNLIMITED = Integer.MAX_VALUE;
+    private static final int UNLIMITED = Integer.MAX_VALUE;
 
     private final DeliveryContext context;
     private final int size;
@@ -60,7 +60,8 @@ private static final int UNLIMITED = Integer.MAX_VALUE;
     BooleanSupplier mayReserve;
 
     /** Null until a PUBREL is repeated. */
-    @Nullable RepeatedReleases releases;
+    @Nullable
+    RepeatedReleases releases;
 
     /** Whether the session may store {@link RetiredIds}. */
     private boolean mayRetire;
@@ -69,9 +70,9 @@ private static final int UNLIMITED = Integer.MAX_VALUE;
     boolean recordsAhead = true;
 
     /** How many more messages may be sent until {@link #endAllowance}, however many the client acknowledges. */
-private int allowance = UNLIMITED;
+    private int allowance = UNLIMITED;
 
-/** Null unless an earlier connection has left messages in flight, and again when they are sent. */
+    /** Null unless an earlier connection has left messages in flight, and again when they are sent. */
     private @Nullable InflightResender resender;
 
     /**
@@ -188,7 +189,7 @@ private int allowance = UNLIMITED;
             return null;
         }
         useAllowance(1);
-Delivery delivery = inflight().addReserved(source, context.loop.scheduler.nowMillis());
+        Delivery delivery = inflight().addReserved(source, context.loop.scheduler.nowMillis());
         startTimeouts();
         context.writer.add(new SessionChange.Sent(delivery));
         return delivery;
@@ -239,7 +240,7 @@ Delivery delivery = inflight().addReserved(source, context.loop.scheduler.nowMil
     /** Adds a message of QoS 1 or 2 that a shared group keeps. */
     Delivery addUnstored(Qos qos, Delivery.Source source) {
         useAllowance(1);
-Delivery delivery = inflight().add(qos, source, context.loop.scheduler.nowMillis());
+        Delivery delivery = inflight().add(qos, source, context.loop.scheduler.nowMillis());
         startTimeouts();
         return delivery;
     }
@@ -247,7 +248,7 @@ Delivery delivery = inflight().add(qos, source, context.loop.scheduler.nowMillis
     /** Adds one of the {@link OfferedMessages}. It is neither stored nor repeated until it has its {@link #place}. */
     Delivery addUnplaced(QueueName queue, String broker, long nowMillis) {
         useAllowance(1);
-Delivery delivery = inflight().add(Qos.AT_LEAST_ONCE, new Delivery.Queued(queue, broker, -1, -1), nowMillis);
+        Delivery delivery = inflight().add(Qos.AT_LEAST_ONCE, new Delivery.Queued(queue, broker, -1, -1), nowMillis);
         startTimeouts();
         return delivery;
     }
@@ -285,7 +286,7 @@ Delivery delivery = inflight().add(Qos.AT_LEAST_ONCE, new Delivery.Queued(queue,
 
     private void resend(List<Delivery> deliveries, InflightResender.Options options, Runnable onSent) {
         resender = new InflightResender(context, inflight(), options, this::repeatRelease, this::drop, onRoom);
-int allowed = allowance;
+        int allowed = allowance;
         useAllowance((int) deliveries.stream().filter(each -> !each.released()).count());
         resender.start(deliveries, allowed, releases == null ? 0 : releases.sentAlone(), onSent);
     }
@@ -391,7 +392,7 @@ int allowed = allowance;
         if (delivery.qos() == Qos.EXACTLY_ONCE
                 && (why == Omission.DENIED
                         || why == Omission.TOO_OLD
-|| why == Omission.DISALLOWED_TOPIC
+                        || why == Omission.DISALLOWED_TOPIC
                         || (delivery.source() instanceof Delivery.Held held && RetainedReference.is(held)))) {
             releaseUnsent(delivery.packetId());
         } else {
@@ -403,7 +404,7 @@ int allowed = allowance;
     /** The client may have the message, and would ignore the next one with this packet id [MQTT-4.3.3-2]. */
     private void releaseUnsent(int packetId) {
         pubRec(packetId, () -> {
-repeatRelease(packetId);
+            repeatRelease(packetId);
             context.output.flush();
         });
     }
@@ -418,10 +419,10 @@ repeatRelease(packetId);
     private void completed(int packetId) {
         if (!groups.completed(packetId) && context.writer.isStored()) {
             context.writer.add(new SessionChange.Completed(packetId));
-}
-if (releases != null) {
-releases.completed(packetId);
-}
+        }
+        if (releases != null) {
+            releases.completed(packetId);
+        }
         if (reserved != null) {
             reserved.releaseIfDue();
         }

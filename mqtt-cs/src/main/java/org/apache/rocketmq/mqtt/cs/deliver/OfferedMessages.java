@@ -81,9 +81,9 @@ final class OfferedMessages {
         } else {
             sources.noteChange(); // later offers must not overtake this one
             offer.hurry().run();
-context.output.hurryAck();
-}
-}
+            context.output.hurryAck();
+        }
+    }
 
     /**
      * A session that has changed since the sender got its oldest message may have sent this one from its queue, or may
@@ -94,7 +94,7 @@ context.output.hurryAck();
                 && (!context.writer.isStored() || context.loop.sessions.storesSentAhead())
                 && !context.loop.scheduler.awaitsLease()
                 && !context.output.awaitsAck()
-&& window.resender() == null
+                && window.resender() == null
                 && window.room() > 0
                 && sources.isIdleSince(offer.sinceNanos())
                 && (offer.storedAt() < 0

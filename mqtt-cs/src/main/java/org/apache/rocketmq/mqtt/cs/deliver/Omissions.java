@@ -59,9 +59,9 @@ final class Omissions {
             return Omission.OWN;
         }
         if (!acceptsTopic(message)) {
-return Omission.DISALLOWED_TOPIC;
-}
-return outlet.accepts(message, qos, options) ? null : Omission.LARGER_THAN_ACCEPTED; // [MQTT5-3.1.2-25]
+            return Omission.DISALLOWED_TOPIC;
+        }
+        return outlet.accepts(message, qos, options) ? null : Omission.LARGER_THAN_ACCEPTED; // [MQTT5-3.1.2-25]
     }
 
     /** Like {@link #find}, and counts the omission. */
@@ -106,11 +106,11 @@ return outlet.accepts(message, qos, options) ? null : Omission.LARGER_THAN_ACCEP
     }
 
     /** See {@link Outlet#acceptsTopic}. */
-boolean acceptsTopic(Message message) {
-return outlet.acceptsTopic(message.topic());
-}
+    boolean acceptsTopic(Message message) {
+        return outlet.acceptsTopic(message.topic());
+    }
 
-/** Whether No Local excludes a message from a subscription [MQTT5-3.8.3-3]. */
+    /** Whether No Local excludes a message from a subscription [MQTT5-3.8.3-3]. */
     boolean isOwn(Message message, SubscriptionOptions options) {
         return options.noLocal() && receiver.id().equals(message.publisher());
     }

@@ -512,7 +512,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         } else if (reserved == null) {
             context.output.write(message);
         } else if (context.output.isWaiting() || context.output.awaitsAck()) {
-// meanwhile the client may answer the copy of its last connection
+            // meanwhile the client may answer the copy of its last connection
             context.output.writeWhenMoved(message, () -> window.inflight().isUnchanged(reserved));
         } else {
             context.output.writeRecorded(message);

@@ -41,7 +41,7 @@ final class RecordedAhead {
         final OutgoingMessage head;
         final CachedMessage content;
         boolean mustBeRecorded;
-boolean awaitsAck;
+        boolean awaitsAck;
 
         Waiting(OutgoingMessage head, CachedMessage content) {
             this.head = head;
@@ -69,13 +69,13 @@ boolean awaitsAck;
         waiting.add(next);
         atMostOnce += next.isAtMostOnce() ? 1 : 0;
         if (context.output.awaitsAck()) {
-next.awaitsAck = true;
-context.output.afterAck(() -> {
-next.awaitsAck = false;
-proceed();
-});
-}
-if (message.qos() == Qos.EXACTLY_ONCE) {
+            next.awaitsAck = true;
+            context.output.afterAck(() -> {
+                next.awaitsAck = false;
+                proceed();
+            });
+        }
+        if (message.qos() == Qos.EXACTLY_ONCE) {
             next.mustBeRecorded = true;
             context.writer.flush(() -> {
                 next.mustBeRecorded = false;
@@ -147,7 +147,7 @@ if (message.qos() == Qos.EXACTLY_ONCE) {
         Waiting first = waiting.peek();
         return first != null
                 && !first.mustBeRecorded
-&& !first.awaitsAck
+                && !first.awaitsAck
                 && !isRereading
                 && (first.isAtMostOnce() || inflight.room(waiting.size() - atMostOnce) > 0)
                 && !context.isClosed()

@@ -27,13 +27,13 @@ final class RepeatedReleases {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepeatedReleases.class);
     private static final int MOST_CLOSES = 3;
-    
+
     private static final SessionField FIELD = SessionField.UNANSWERED_RELEASE;
 
     // The keys of the field.
-private static final String ID = "id";
-private static final String CLOSES = "closes";
-private static final String ALONE = "alone";
+    private static final String ID = "id";
+    private static final String CLOSES = "closes";
+    private static final String ALONE = "alone";
 
     private final DeliveryContext context;
     private final Inflight inflight;
@@ -48,10 +48,10 @@ private static final String ALONE = "alone";
 
     private boolean isSentAlone;
 
-/** The packet id at which the input of this connection has ended; otherwise 0. */
-private int endedAt;
+    /** The packet id at which the input of this connection has ended; otherwise 0. */
+    private int endedAt;
 
-private boolean isReset;
+    private boolean isReset;
 
     RepeatedReleases(DeliveryContext context, Inflight inflight) {
         this.context = context;
@@ -60,20 +60,20 @@ private boolean isReset;
 
     void inherit(SessionState state) {
         Map<String, Long> values = FIELD.valuesIn(state);
-int packetId = values.getOrDefault(ID, 0L).intValue();
+        int packetId = values.getOrDefault(ID, 0L).intValue();
         if (state.inflight().stream().anyMatch(each -> each.packetId() == packetId && each.released())) {
             suspect = packetId;
             earlierCloses = values.getOrDefault(CLOSES, 0L);
-isSentAlone = values.getOrDefault(ALONE, 0L) != 0;
+            isSentAlone = values.getOrDefault(ALONE, 0L) != 0;
         } else {
             context.writer.add(FIELD.removal());
         }
     }
 
     /** The packet id of a PUBREL that is sent alone; 0 if there is none. */
-int sentAlone() {
-return isSentAlone ? suspect : 0;
-}
+    int sentAlone() {
+        return isSentAlone ? suspect : 0;
+    }
 
     void sent(int packetId) {
         sentAtNanos.put(packetId, now());
@@ -133,7 +133,10 @@ return isSentAlone ? suspect : 0;
                     FIELD.put(ALONE, isReset || (isSame && isSentAlone) ? 1 : 0));
         }
         context.meters.releasesGivenUp.increment();
-        LOG.debug("client={} packetId={} closes each connection at this PUBREL, which is given up", context.receiver.id(), packetId);
+        LOG.debug(
+                "client={} packetId={} closes each connection at this PUBREL, which is given up",
+                context.receiver.id(),
+                packetId);
         return List.of(inflight.retire(packetId), new SessionChange.Completed(packetId), FIELD.removal());
     }
 }

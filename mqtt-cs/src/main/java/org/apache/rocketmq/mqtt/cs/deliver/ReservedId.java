@@ -33,7 +33,7 @@ final class ReservedId {
     private final DeliveryContext context;
     private final Inflight inflight;
     private final BooleanSupplier isAllowed;
-private final boolean mayRetire;
+    private final boolean mayRetire;
     private final Consumer<Delivery> onUnused;
 
     /** The message that has the id; null if none has. */
@@ -83,8 +83,13 @@ private final boolean mayRetire;
      * @param mayRetire whether the session may store {@link RetiredIds}
      * @param onUnused gets an id that the client may have, for a message that is not sent
      */
-    ReservedId(DeliveryContext context, Inflight inflight, BooleanSupplier isAllowed, boolean mayRetire, Consumer<Delivery> onUnused) {
-this.mayRetire = mayRetire;
+    ReservedId(
+            DeliveryContext context,
+            Inflight inflight,
+            BooleanSupplier isAllowed,
+            boolean mayRetire,
+            Consumer<Delivery> onUnused) {
+        this.mayRetire = mayRetire;
         this.context = context;
         this.inflight = inflight;
         this.isAllowed = isAllowed;

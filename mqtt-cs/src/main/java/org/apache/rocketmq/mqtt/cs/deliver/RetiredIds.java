@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import java.util.HashSet;
-import java.util.Set;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
@@ -24,21 +24,21 @@ final class RetiredIds {
     private final Map<String, Integer> bySlot = new HashMap<>();
 
     private final Set<Integer> ids = new HashSet<>();
-private long nextNumber;
+    private long nextNumber;
 
     RetiredIds(SessionState state) {
         SessionField.RETIRED_IDS.valuesIn(state).forEach((slot, value) -> {
             bySlot.put(slot, (int) (value & 0xFFFF));
             nextNumber = Math.max(nextNumber, (value >>> ID_BITS) + 1);
-});
-ids.addAll(bySlot.values());
+        });
+        ids.addAll(bySlot.values());
     }
 
     /** Returns the change that stores the id. */
     SessionChange add(int packetId) {
         String slot = Long.toString(nextNumber % MOST);
         ids.remove(bySlot.put(slot, packetId));
-ids.add(packetId);
+        ids.add(packetId);
         return SessionField.RETIRED_IDS.put(slot, nextNumber++ << ID_BITS | packetId);
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import org.apache.rocketmq.mqtt.cs.deliver.outlet.AwaitedAck;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,6 +31,7 @@ import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.AwaitedAck;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Outlet;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
@@ -73,11 +73,11 @@ public final class SessionDelivery {
     }
 
     /** New messages wait for this PUBACK; for none if it is null. */
-public void follow(@Nullable AwaitedAck ack) {
-context.output.awaitedAck = ack;
-}
+    public void follow(@Nullable AwaitedAck ack) {
+        context.output.awaitedAck = ack;
+    }
 
-/** Until {@link #endAllowance}, the window is full after so many messages. To be called before the first one. */
+    /** Until {@link #endAllowance}, the window is full after so many messages. To be called before the first one. */
     public void allowOnly(int messages) {
         window.allowOnly(messages);
     }
@@ -228,15 +228,16 @@ context.output.awaitedAck = ack;
     }
 
     /** See {@link RepeatedReleases#inputEnded}. */
-public boolean inputEnded(boolean isBroken, Duration keepAlive) {
-return window.releases != null && window.releases.inputEnded(isBroken, keepAlive);
+    public boolean inputEnded(boolean isBroken, Duration keepAlive) {
+        return window.releases != null && window.releases.inputEnded(isBroken, keepAlive);
     }
 
     /** Adds to the last changes of a connection what {@link #resumeReleases} needs. To be called once. */
     public List<SessionChange> withReleases(List<SessionChange> unwritten) {
         return window.releases == null
                 ? unwritten
-                : Stream.concat(unwritten.stream(), window.releases.lastChanges().stream()).toList();
+                : Stream.concat(unwritten.stream(), window.releases.lastChanges().stream())
+                        .toList();
     }
 
     /** To be called when the subscriptions are resumed. */

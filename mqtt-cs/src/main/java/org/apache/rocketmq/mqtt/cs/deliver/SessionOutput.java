@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import org.apache.rocketmq.mqtt.common.model.Delivery;
-import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.cs.deliver.outlet.AwaitedAck;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
@@ -14,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.AwaitedAck;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Outlet;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
@@ -43,10 +43,12 @@ final class SessionOutput {
     private boolean mustRecord;
 
     /** Null unless the client may wait for a PUBACK. */
-    @Nullable AwaitedAck awaitedAck;
+    @Nullable
+    AwaitedAck awaitedAck;
 
     /** Null unless answers to the client wait for its backlog. Gets the source of each message before that is written. */
-    @Nullable Consumer<Delivery.Source> beforeSend;
+    @Nullable
+    Consumer<Delivery.Source> beforeSend;
 
     private long unrecordedBytes;
     private int largestSent;
@@ -77,7 +79,7 @@ final class SessionOutput {
     void write(OutgoingMessage message) {
         count(message);
         mustRecord |= message.qos() == Qos.EXACTLY_ONCE && writer.isStored();
-if (unrecorded != null || mustRecord || awaitsAck()) {
+        if (unrecorded != null || mustRecord || awaitsAck()) {
             keep(message, () -> true);
         } else {
             send(message);
@@ -91,8 +93,8 @@ if (unrecorded != null || mustRecord || awaitsAck()) {
      */
     void writeWhenMoved(OutgoingMessage message, BooleanSupplier isOfSession) {
         count(message);
-mustRecord = true;
-keep(message, isOfSession);
+        mustRecord = true;
+        keep(message, isOfSession);
     }
 
     private void keep(OutgoingMessage message, BooleanSupplier isOfSession) {
@@ -118,9 +120,9 @@ keep(message, isOfSession);
     }
 
     private void send(OutgoingMessage message) {
-if (beforeSend != null) {
-beforeSend.accept(message.source());
-}
+        if (beforeSend != null) {
+            beforeSend.accept(message.source());
+        }
         largestSent = Math.max(largestSent, message.message().weight());
         if (!receiver.id().equals(message.message().publisher())) {
             hasSentForeign = true;
@@ -273,7 +275,7 @@ beforeSend.accept(message.source());
             unrecorded.forEach(each -> each.content.release());
         }
         unrecorded = null;
-unrecordedBytes = 0;
-mustRecord = false;
+        unrecordedBytes = 0;
+        mustRecord = false;
     }
 }

@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.cs.session;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import org.apache.rocketmq.mqtt.cs.Timers;
-import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
 import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.apache.rocketmq.mqtt.cs.codec.StrictStrings;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
@@ -19,6 +18,7 @@ import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.apache.rocketmq.mqtt.cs.codec.PublishEncoder;
 import org.apache.rocketmq.mqtt.cs.codec.PublishFrame;
 import org.apache.rocketmq.mqtt.cs.codec.PublishTail;
+import org.apache.rocketmq.mqtt.cs.codec.StrictStrings;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Outlet;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
@@ -39,8 +39,8 @@ public record MqttOutlet(
         FrameCache frames,
         @Nullable PublishEncoder encoder,
         boolean bridge,
-boolean hasStrictStrings,
-ClientRights rights)
+        boolean hasStrictStrings,
+        ClientRights rights)
         implements Outlet {
     /**
      * The rules of the client's version. MQTT 5.0 forbids to send a message again on the same connection
@@ -175,11 +175,11 @@ ClientRights rights)
     }
 
     @Override
-public boolean acceptsTopic(TopicName topic) {
-return !hasStrictStrings || StrictStrings.allows(topic);
-}
+    public boolean acceptsTopic(TopicName topic) {
+        return !hasStrictStrings || StrictStrings.allows(topic);
+    }
 
-/** Reading also stops for a client that does not read itself: then the missing acknowledgements are its fault. */
+    /** Reading also stops for a client that does not read itself: then the missing acknowledgements are its fault. */
     @Override
     public boolean mayHaveUnreadAcknowledgements() {
         return (!channel.config().isAutoRead() && channel.isWritable()) || output.isDelayed();

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.apache.rocketmq.mqtt.common.port.LightQueues;
-import org.apache.rocketmq.mqtt.cs.session.publish.AnswerHold;
-import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
-import org.apache.rocketmq.mqtt.cs.codec.StrictStrings;
 import static org.apache.rocketmq.mqtt.cs.ProtocolOptions.MAX_UNRELEASED;
 
 import java.util.IdentityHashMap;
@@ -25,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.model.TraceStep.Kind;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -36,6 +33,8 @@ import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Publish;
 import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
+import org.apache.rocketmq.mqtt.cs.codec.StrictStrings;
+import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
@@ -43,6 +42,7 @@ import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
 import org.apache.rocketmq.mqtt.cs.session.connection.PendingRequests;
 import org.apache.rocketmq.mqtt.cs.session.publish.AckQueue;
 import org.apache.rocketmq.mqtt.cs.session.publish.AckQueue.PendingAck;
+import org.apache.rocketmq.mqtt.cs.session.publish.AnswerHold;
 import org.apache.rocketmq.mqtt.cs.session.publish.MessageHold;
 import org.apache.rocketmq.mqtt.cs.session.publish.PublishPermit;
 import org.apache.rocketmq.mqtt.cs.session.publish.PublishPermit.StoreAttempt;
@@ -64,7 +64,7 @@ final class PublishFlow {
     private final SessionWriter writer;
     private final PendingRequests requests;
     private final SessionDelivery delivery;
-private final Runnable onFinished;
+    private final Runnable onFinished;
     private final Origin.Published origin;
     private final PublishStore store;
     private final AckQueue pubAcks;
@@ -109,10 +109,10 @@ private final Runnable onFinished;
             NodeServices node,
             ConnectionSlot slot,
             SessionWriter writer,
-SessionDelivery delivery,
-PendingRequests requests,
-Runnable onFinished) {
-this.delivery = delivery;
+            SessionDelivery delivery,
+            PendingRequests requests,
+            Runnable onFinished) {
+        this.delivery = delivery;
         this.connection = connection;
         this.node = node;
         this.writer = writer;
@@ -218,8 +218,8 @@ this.delivery = delivery;
     }
 
     void close() {
-permit.close();
-endHold();
+        permit.close();
+        endHold();
         MessageHold hold = slot.hold;
         if (hold != null) {
             hold.close();
@@ -269,9 +269,9 @@ endHold();
         switch (publish.qos()) {
             case AT_MOST_ONCE -> storeAndAcknowledge(publish, null, message -> store(publish, message, present));
             case AT_LEAST_ONCE -> {
-holdAnswers(present);
-storeAndAcknowledge(publish, pubAcks.add(packetId), message -> store(publish, message, present));
-}
+                holdAnswers(present);
+                storeAndAcknowledge(publish, pubAcks.add(packetId), message -> store(publish, message, present));
+            }
             case EXACTLY_ONCE -> storeOnce(publish);
         }
     }
@@ -292,8 +292,8 @@ storeAndAcknowledge(publish, pubAcks.add(packetId), message -> store(publish, me
     }
 
     /** A message is finished. Its PUBACK may wait for an earlier one. */
-private void releaseAnswers(Publish publish, @Nullable PendingAck ack) {
-if (publish.qos() != Qos.AT_LEAST_ONCE || ack == null || !ack.isSent()) {
+    private void releaseAnswers(Publish publish, @Nullable PendingAck ack) {
+        if (publish.qos() != Qos.AT_LEAST_ONCE || ack == null || !ack.isSent()) {
             return;
         }
         hasSentPubAck = true;
@@ -326,7 +326,8 @@ if (publish.qos() != Qos.AT_LEAST_ONCE || ack == null || !ack.isSent()) {
 
     /** Like {@link #check}, but a refusal is neither counted nor logged. */
     private boolean wouldAccept(Publish publish) {
-        return (!hasStrictStrings() || (StrictStrings.allows(publish.topic()) && StrictStrings.fault(publish.properties()) == null))
+        return (!hasStrictStrings()
+                        || (StrictStrings.allows(publish.topic()) && StrictStrings.fault(publish.properties()) == null))
                 && node.permissions().wouldPublish(person(), publish.topic(), publish.qos(), publish.retain());
     }
 
@@ -349,8 +350,7 @@ if (publish.qos() != Qos.AT_LEAST_ONCE || ack == null || !ack.isSent()) {
         Person person = person();
         retainedAhead = new IdentityHashMap<>();
         for (Publish publish : waiting) {
-            if (publish.qos() == Qos.EXACTLY_ONCE
-                    || !wouldAccept(publish)) {
+            if (publish.qos() == Qos.EXACTLY_ONCE || !wouldAccept(publish)) {
                 return;
             }
             Retaining retained =
@@ -462,10 +462,10 @@ if (publish.qos() != Qos.AT_LEAST_ONCE || ack == null || !ack.isSent()) {
         String reason = isDenied || refusal.kind() == Refusal.Kind.OVER_LIMIT ? "" : refusal.detail();
         if (connection.client().dialect().isMqtt5()) {
             int reasonCode = switch (refusal.kind()) {
-case NOT_AUTHORIZED -> ReasonCode.NOT_AUTHORIZED;
-case OVER_LIMIT, UNSUPPORTED -> ReasonCode.TOPIC_NAME_INVALID;
-case BAD_PROPERTY -> ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
-};
+                case NOT_AUTHORIZED -> ReasonCode.NOT_AUTHORIZED;
+                case OVER_LIMIT, UNSUPPORTED -> ReasonCode.TOPIC_NAME_INVALID;
+                case BAD_PROPERTY -> ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
+            };
             switch (publish.qos()) {
                 case AT_MOST_ONCE -> {} // has no answer
                 case AT_LEAST_ONCE -> pubAcks.add(publish.packetId()).refused(reasonCode, reason);
@@ -578,15 +578,15 @@ case BAD_PROPERTY -> ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
                 stored -> {
                     if (ack != null) {
                         ack.stored();
-}
-releaseAnswers(publish, ack);
-finished(size);
+                    }
+                    releaseAnswers(publish, ack);
+                    finished(size);
                 },
                 fault -> {
                     try {
                         notStored(publish, message, ack, fault);
-releaseAnswers(publish, ack);
-} finally {
+                        releaseAnswers(publish, ack);
+                    } finally {
                         finished(size);
                     }
                 });

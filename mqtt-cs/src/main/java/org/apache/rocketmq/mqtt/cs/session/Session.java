@@ -433,9 +433,9 @@ final class Session {
             Set<TopicFilter> routed) {
         QueueName directQueue = node.ports().queues().peerQueueOf(client().id());
         publishes.resume(state);
-if (writer.isStored() && node.formats().hasRetiredIds()) {
-delivery.resumeReleases(state);
-}
+        if (writer.isStored() && node.formats().hasRetiredIds()) {
+            delivery.resumeReleases(state);
+        }
         delivery.resume(
                 directQueue,
                 state.positions().getOrDefault(directQueue, now),
@@ -575,7 +575,8 @@ delivery.resumeReleases(state);
 
     private void release(DisconnectReason reason, @Nullable Long newExpirySeconds) {
         publishes.cancelReservation().forEach(writer::add);
-        List<SessionChange> unwritten = delivery.withOffsets(delivery.withReleases(delivery.withUnwantedCopies(writer.close())));
+        List<SessionChange> unwritten =
+                delivery.withOffsets(delivery.withReleases(delivery.withUnwantedCopies(writer.close())));
         try {
             closeParts();
         } finally { // [MQTT-3.1.2-8] [MQTT-3.14.4-3]

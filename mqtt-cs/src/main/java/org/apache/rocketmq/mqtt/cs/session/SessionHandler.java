@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -43,6 +42,7 @@ import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
 import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
 import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
+import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.apache.rocketmq.mqtt.cs.codec.Property;
 import org.apache.rocketmq.mqtt.cs.codec.PublishEncoder;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
@@ -129,12 +129,12 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     private @Nullable FirstAnswers firstAnswers;
 
     /** Null unless the messages before the first answer are limited, and again after that answer. */
-private @Nullable FirstRequest firstRequest;
+    private @Nullable FirstRequest firstRequest;
 
-/** Whether the input that came before the CONNACK is handled. Only for a resumed session. */
-private boolean isPastEarlyInput;
+    /** Whether the input that came before the CONNACK is handled. Only for a resumed session. */
+    private boolean isPastEarlyInput;
 
-private boolean unflushed;
+    private boolean unflushed;
 
     /** Memory of the answers since the channel was writable. A large message must not stop the reading of pings. */
     private long unreadAnswers;
@@ -216,7 +216,13 @@ private boolean unflushed;
     private SessionDelivery newDelivery(SessionWriter writer) {
         PacketProperties requested = client.requested();
         MqttOutlet outlet = new MqttOutlet(
-                channel, output, loop.frames(), encoder, client.dialect().isBridge(), node.settings().protocol().hasStrictStrings(), this);
+                channel,
+                output,
+                loop.frames(),
+                encoder,
+                client.dialect().isBridge(),
+                node.settings().protocol().hasStrictStrings(),
+                this);
         int receiveMaximum = (int) requested.number(
                 Property.RECEIVE_MAXIMUM, client.dialect().isBridge() ? IN_FLIGHT_OF_BRIDGE : MOST_IN_FLIGHT);
         Receiver receiver = outlet.receiver(client.id(), node.settings(), receiveMaximum);
@@ -412,9 +418,9 @@ private boolean unflushed;
     }
 
     private void handle(Packet packet) {
-if (firstRequest != null) {
-firstRequest.received(packet);
-}
+        if (firstRequest != null) {
+            firstRequest.received(packet);
+        }
         switch (packet.type()) {
             case PUBLISH -> {
                 if (rateLimiter != null) {
@@ -485,7 +491,7 @@ firstRequest.received(packet);
             return;
         }
         noteEndOfInput();
-DisconnectReason reason = disconnects.onDisconnect(packet);
+        DisconnectReason reason = disconnects.onDisconnect(packet);
         leaving = reason;
         if (disconnects.endsSession()) {
             ownership.slot().permit.sessionEnds();
@@ -552,9 +558,9 @@ DisconnectReason reason = disconnects.onDisconnect(packet);
             return;
         }
         if (firstRequest != null) {
-firstRequest.written(PacketType.of(bytes.getUnsignedByte(bytes.readerIndex()) >> 4));
-}
-int memory = ClientOutput.memoryOf(bytes);
+            firstRequest.written(PacketType.of(bytes.getUnsignedByte(bytes.readerIndex()) >> 4));
+        }
+        int memory = ClientOutput.memoryOf(bytes);
         channel.write(bytes, channel.voidPromise());
         if (!unflushed) {
             unflushed = true;
@@ -716,10 +722,10 @@ int memory = ClientOutput.memoryOf(bytes);
             rulesChanged();
         } else if (event == ChannelInputShutdownEvent.INSTANCE && channel instanceof FrontConnection) {
             noteEndOfInput();
-endInput(DisconnectReason.CONNECTION_LOST); // at once, so that it does not move
+            endInput(DisconnectReason.CONNECTION_LOST); // at once, so that it does not move
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
             noteEndOfInput();
-ownership.noteClosed();
+            ownership.noteClosed();
             loop.brokenLinks()
                     .notice(() -> PortCall.run(() -> endInput(DisconnectReason.CONNECTION_LOST), ownership.owner()));
         } else if (event == ChannelOutputShutdownEvent.INSTANCE) { // a write has failed: read up to the end
@@ -798,9 +804,9 @@ ownership.noteClosed();
         stopReading();
         Timers.cancel(credentialsTimer);
         order.close();
-if (firstRequest != null) {
-firstRequest.close();
-}
+        if (firstRequest != null) {
+            firstRequest.close();
+        }
         if (rateLimiter != null) {
             rateLimiter.close();
         }

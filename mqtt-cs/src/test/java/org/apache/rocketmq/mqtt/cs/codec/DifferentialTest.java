@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.codec;
 
-import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +103,7 @@ final class DifferentialTest {
     }
 
     private static void compare(byte[] changed, Map<String, String> unexplained) {
-byte[] all = beforeToleratedPacket(changed);
+        byte[] all = beforeToleratedPacket(changed);
         Reading ours = Reading.ours(all).untilSecondConnect();
         if (!ours.packets().isEmpty() && ours.packets().get(0).startsWith("CONNECT bridge ")) {
             return; // Netty does not know the protocol levels of bridges

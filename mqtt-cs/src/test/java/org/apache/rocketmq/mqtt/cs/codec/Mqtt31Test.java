@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.codec;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.apache.rocketmq.mqtt.cs.Bytes.bytes;
 import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
 import static org.apache.rocketmq.mqtt.cs.Bytes.connect31;
@@ -11,6 +10,8 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.number;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pingReq;
 import static org.apache.rocketmq.mqtt.cs.Bytes.text;
 import static org.apache.rocketmq.mqtt.cs.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.cs.TestClient;

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
@@ -85,9 +86,9 @@ final class RepeatedReleasesTest {
         end(how);
         for (int i = 0; i < 2; i++) {
             assertThat(reconnect()).containsExactly("PUBREL 1", "PUBREL 2", "PUBLISH q1 id=3 dup a later");
-assertThat(givenUp()).isZero();
-end(how);
-}
+            assertThat(givenUp()).isZero();
+            end(how);
+        }
         assertThat(reconnect()).containsExactly("PUBREL 2", "PUBLISH q1 id=3 dup a later");
         assertThat(givenUp()).isEqualTo(1);
 
@@ -105,28 +106,28 @@ end(how);
             end(each);
         }
         assertThat(reconnect()).startsWith("PUBREL 1");
-assertThat(givenUp()).isZero();
-}
+        assertThat(givenUp()).isZero();
+    }
 
-@Test
-void aClientThatClosesWithUnreadBytesGetsThePubRelAlone() {
-assertThat(reconnect()).isEqualTo(ALL);
-end("reset");
-for (int i = 0; i < 3; i++) {
-assertThat(reconnect()).containsExactly("PUBREL 1");
-end("closes");
-}
-assertThat(reconnect()).containsExactly("PUBREL 2", "PUBLISH q1 id=3 dup a later");
-}
+    @Test
+    void aClientThatClosesWithUnreadBytesGetsThePubRelAlone() {
+        assertThat(reconnect()).isEqualTo(ALL);
+        end("reset");
+        for (int i = 0; i < 3; i++) {
+            assertThat(reconnect()).containsExactly("PUBREL 1");
+            end("closes");
+        }
+        assertThat(reconnect()).containsExactly("PUBREL 2", "PUBLISH q1 id=3 dup a later");
+    }
 
-@Test
-void theOtherPacketsFollowThePubComp() {
-assertThat(reconnect()).isEqualTo(ALL);
-end("reset");
-assertThat(reconnect()).containsExactly("PUBREL 1");
-client.send(Bytes.pubComp(1));
-assertThat(client.received()).containsExactly("PUBREL 2", "PUBLISH q1 id=3 dup a later");
-}
+    @Test
+    void theOtherPacketsFollowThePubComp() {
+        assertThat(reconnect()).isEqualTo(ALL);
+        end("reset");
+        assertThat(reconnect()).containsExactly("PUBREL 1");
+        client.send(Bytes.pubComp(1));
+        assertThat(client.received()).containsExactly("PUBREL 2", "PUBLISH q1 id=3 dup a later");
+    }
 
     @Test
     void aClientThatLeftBeforeItsConnAckHasNotClosedAtAPubRel() {
@@ -151,15 +152,15 @@ assertThat(client.received()).containsExactly("PUBREL 2", "PUBLISH q1 id=3 dup a
             end("closes");
         }
         assertThat(reconnect()).startsWith("PUBREL 2");
-assertThat(givenUp()).isZero();
+        assertThat(givenUp()).isZero();
     }
 
     @Test
     void aClientThatIgnoresAPubRelGetsItsMessages() {
         assertThat(reconnect()).isEqualTo(ALL);
         end("reset");
-assertThat(reconnect()).containsExactly("PUBREL 1");
-gateway.pass(InflightResender.LONGEST_PROBE);
+        assertThat(reconnect()).containsExactly("PUBREL 1");
+        gateway.pass(InflightResender.LONGEST_PROBE);
         assertThat(client.received()).containsExactly("PUBREL 2", "PUBLISH q1 id=3 dup a later");
         client.send(Bytes.pubAck(3));
         end("closes");

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -91,6 +92,6 @@ final class FirstRequestTest {
     @Test
     void aClientOfMqtt5HasItsReceiveMaximum() {
         TestClient device = returnToCommands(Bytes5.resume("c", Bytes5.sessionExpiry(60)), 1, 0);
-assertThat(new String(device.takenBytes(), StandardCharsets.ISO_8859_1)).endsWith("m29");
+        assertThat(new String(device.takenBytes(), StandardCharsets.ISO_8859_1)).endsWith("m29");
     }
 }

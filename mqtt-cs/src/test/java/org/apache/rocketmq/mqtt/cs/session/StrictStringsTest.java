@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -36,8 +37,8 @@ final class StrictStringsTest {
             fakes,
             fakes.ports(fakes.cluster.join("strict")),
             ConnectSettings.builder()
-                    .with(s -> s.protocol =
-                            new ProtocolOptions(ProtocolOptions.AliasOffer.AUTO, false, false, false, 64, false, true, true, 0)));
+                    .with(s -> s.protocol = new ProtocolOptions(
+                            ProtocolOptions.AliasOffer.AUTO, false, false, false, 64, false, true, true, 0)));
 
     @AfterEach
     void releasesAllResources() {

@@ -116,7 +116,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
             return false;
         }
         Runnable hurry = () -> loop.post(this::hurry);
-history.offered(hurry); // first, so that the publisher's session knows of it before any answer
+        history.offered(hurry); // first, so that the publisher's session knows of it before any answer
         return senders.offers()
                         .offer(message, publication.queues(), destination.broker(), now, hurry, publication.done())
                 == Awaited.BY_NOBODY;

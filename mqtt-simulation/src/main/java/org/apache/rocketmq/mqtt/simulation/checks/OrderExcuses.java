@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.checks;
 
-import java.util.List;
 import static org.apache.rocketmq.mqtt.simulation.checks.Causes.storedBy;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.BROKER_FAILED;
@@ -13,6 +12,7 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -164,8 +164,8 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
         return Excuse.CLIENT_STALLED
                 .when(connection.isStalled(since, to))
                 .or(() -> Excuse.PATH_BROKEN.when(faults.hitPath(connection, from, to)))
-.or(() -> Excuse.WINDOW_FULL.when(pausedForFirstAnswer(connection, since, to)))
-.or(() -> Excuse.WINDOW_FULL.when(connection.windowUses.stream()
+                .or(() -> Excuse.WINDOW_FULL.when(pausedForFirstAnswer(connection, since, to)))
+                .or(() -> Excuse.WINDOW_FULL.when(connection.windowUses.stream()
                                         .filter(at -> at > since && at < to)
                                         .count()
                                 >= window
@@ -177,7 +177,10 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
     private boolean pausedForFirstAnswer(Connection connection, long from, long to) {
         int most = connection.client.isMqtt5() ? 0 : limits.maxBeforeFirstAnswer();
         List<Long> uses = connection.windowUses;
-        return most > 0 && uses.size() >= most && uses.get(most - 1) < to && (uses.size() == most || uses.get(most) > from);
+        return most > 0
+                && uses.size() >= most
+                && uses.get(most - 1) < to
+                && (uses.size() == most || uses.get(most) > from);
     }
 
     /** For a message that is older than the subscription that got it. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver.outlet;
 
-
 /** The PUBACK for a message of the client, which the messages to the client must not overtake. Event loop only. */
 public interface AwaitedAck {
 

@@ -32,11 +32,11 @@ public interface Outlet {
     }
 
     /** False for a topic at which the receiver might close its connection. */
-default boolean acceptsTopic(TopicName topic) {
-return true;
-}
+    default boolean acceptsTopic(TopicName topic) {
+        return true;
+    }
 
-/** Whether the gateway does not read from the receiver at present, so that missing acknowledgements mean nothing. */
+    /** Whether the gateway does not read from the receiver at present, so that missing acknowledgements mean nothing. */
     default boolean mayHaveUnreadAcknowledgements() {
         return false;
     }

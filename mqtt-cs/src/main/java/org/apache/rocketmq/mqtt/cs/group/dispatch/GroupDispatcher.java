@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -510,11 +509,11 @@ public final class GroupDispatcher {
     /** @param key what the order is kept for; null if the group keeps none */
     private @Nullable MemberState choose(PendingMessage pending, @Nullable String key) {
         List<MemberState> possible = pending.avoidsMembers() ? possibleMembers(pending) : preferred(eligible);
-        
+
         Owner owner = key == null ? null : owners.get(key);
         if (owner != null) {
             boolean isPossible = !pending.avoidsMembers() || possible.contains(owner.holder);
-return owner.holder.hasRoom() && isPossible ? owner.holder : null;
+            return owner.holder.hasRoom() && isPossible ? owner.holder : null;
         }
         return possible.isEmpty() ? null : chooser.choose(possible, pending.message.head());
     }

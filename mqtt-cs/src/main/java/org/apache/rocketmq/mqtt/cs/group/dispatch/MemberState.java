@@ -29,8 +29,6 @@ public final class MemberState {
 
     private List<GroupMessage> unsent = new ArrayList<>();
 
-    
-
     private static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** Whether the client acknowledged its last message at once.  */
@@ -81,8 +79,8 @@ public final class MemberState {
     }
 
     boolean isQuick() {
-return isQuick;
-}
+        return isQuick;
+    }
 
     boolean hasRoom() {
         return room() > 0;

@@ -30,7 +30,7 @@ public final class AckQueue {
     public final class PendingAck {
         private final int packetId;
         private boolean answered;
-private boolean isSent;
+        private boolean isSent;
         private int reasonCode;
         private String reason = "";
         private @Nullable PendingAck next;
@@ -51,10 +51,10 @@ private boolean isSent;
         }
 
         public boolean isSent() {
-return isSent;
-}
+            return isSent;
+        }
 
-private void answer(int code) {
+        private void answer(int code) {
             answered = true;
             reasonCode = code;
             sendAnswered();
@@ -80,7 +80,7 @@ private void answer(int code) {
                 last = null;
             }
             ack.isSent = true;
-connection.send(new Ack(type, ack.packetId, ack.reasonCode, ack.reason));
+            connection.send(new Ack(type, ack.packetId, ack.reasonCode, ack.reason));
         }
     }
 

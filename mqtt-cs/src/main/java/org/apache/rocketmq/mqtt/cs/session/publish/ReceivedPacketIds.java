@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session.publish;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Collections;
@@ -10,6 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReservedKeys;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -114,7 +114,7 @@ public final class ReceivedPacketIds {
         unreleased.set(packetId);
         String earlierKey = earlierUnreleased.remove(packetId);
         if (earlierKey != null && !isAnotherMessage(earlierKey, publish)) {
- return new Received(completeKey(earlierKey, publish), false, null);
+            return new Received(completeKey(earlierKey, publish), false, null);
         }
         Reservation reserved = takeReservation(packetId);
         if (reserved != null) {

@@ -158,7 +158,9 @@ final class PendingSubscribe {
         return new SubAck(
                 packet.packetId(),
                 requests.stream()
-                        .map(each -> each.code == ReasonCode.NOT_AUTHORIZED ? each.wanted.qos().level() : each.code)
+                        .map(each -> each.code == ReasonCode.NOT_AUTHORIZED
+                                ? each.wanted.qos().level()
+                                : each.code)
                         .toList(),
                 "");
     }

@@ -144,10 +144,10 @@ public final class SubscribeFlow {
         unanswered.add(pending);
         requests.add(pending.requests.size() * REQUEST_SIZE);
         if (pending.requests.isEmpty()) { // only in MQTT 3.1
-decided();
-} else if (mayBegin) {
-steps.subscribe(pending.nextSlice());
-}
+            decided();
+        } else if (mayBegin) {
+            steps.subscribe(pending.nextSlice());
+        }
         if (!pending.isReady && pending.timeout == null) {
             await(pending, 1);
         }
@@ -290,9 +290,12 @@ steps.subscribe(pending.nextSlice());
         unanswered.remove();
         answering = true;
         if (next.onAnswer == null) {
-            answer(connection.client().dialect().canRefuseSubscription()
- ? next.subAck(settings.protocol().hidesDenials(), connection.client().requested())
- : next.subAckWithoutDenials());
+            answer(
+                    connection.client().dialect().canRefuseSubscription()
+                            ? next.subAck(
+                                    settings.protocol().hidesDenials(),
+                                    connection.client().requested())
+                            : next.subAckWithoutDenials());
         } else {
             next.onAnswer.accept(next.subAck(false, PacketProperties.NONE));
         }

@@ -86,11 +86,11 @@ public final class UnsubscribeFlow {
         Pending pending = new Pending(packet);
         unanswered.add(pending);
         requests.add(pending.size());
-if (packet.filters().isEmpty()) { // only in MQTT 3.1
-stored(pending, 0);
-} else {
-endSlice();
-}
+        if (packet.filters().isEmpty()) { // only in MQTT 3.1
+            stored(pending, 0);
+        } else {
+            endSlice();
+        }
     }
 
     private void endSlice() {

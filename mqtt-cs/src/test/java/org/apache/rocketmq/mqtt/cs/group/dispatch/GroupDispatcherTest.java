@@ -168,8 +168,8 @@ final class GroupDispatcherTest {
     @ValueSource(ints = {4, 32})
     void membersThatAcknowledgeAtOnceGetEqualShares(int windowOfOne) {
         GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
-        List<Member> members =
-                List.of(join(dispatcher, "one", windowOfOne), join(dispatcher, "two", 32), join(dispatcher, "three", 20));
+        List<Member> members = List.of(
+                join(dispatcher, "one", windowOfOne), join(dispatcher, "two", 32), join(dispatcher, "three", 20));
         dispatch(dispatcher, "a", "b", "c");
         for (int share = 1; share <= 4; share++) {
             members.forEach(each -> acknowledge(dispatcher, each));

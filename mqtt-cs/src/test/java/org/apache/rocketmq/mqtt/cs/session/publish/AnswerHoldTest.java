@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session.publish;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.InMemoryQueue;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -110,11 +111,11 @@ final class AnswerHoldTest {
         device.subscribe("command", 1);
         device.drop();
         long position = fakes.store.recentPoint().at("broker-0");
-        
+
         fakes.store.setReadsAtOnce(false);
         gateway.store("command", "waiting", 1);
         InMemoryQueue queue = fakes.store.queue(fakes.store.queueOf(new TopicFilter("command")));
-queue.announce(position, null);
+        queue.announce(position, null);
         device = gateway.open();
         device.send(CONNECT, Bytes.publish("report", "m", 1, 7));
         gateway.store("command", "answer", 1);
