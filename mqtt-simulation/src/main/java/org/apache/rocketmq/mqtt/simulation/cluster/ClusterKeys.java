@@ -30,6 +30,8 @@ final class ClusterKeys {
             Map.entry("maxNumberedTopics", "20"),
             Map.entry("maxRocksDbLightQueues", "1000000"),
             Map.entry("refuseExampleSecrets", "true"),
+            Map.entry("tlsListAuthorities", "false"),
+            Map.entry("tlsHandshakeTimeoutMs", "30000"),
             Map.entry("drainWillDelaySeconds", "60"));
 
     private static final int LINK_PORT = 7002;
