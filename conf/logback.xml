@@ -4,8 +4,8 @@
 <configuration scan="true" scanPeriod="60 seconds">
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
 
-  <!-- At most 20 files of 50 MB: 1 GB. -->
-  <appender name="FILE" class="ch.qos.logback.core.rolling.RollingFileAppender">
+  <!-- At most 20 files of 50 MB: 1 GB. The class is Logback's RollingFileAppender, but does not wait for a disk that hangs. -->
+  <appender name="FILE" class="org.apache.rocketmq.mqtt.launcher.process.LogFile">
     <file>${mqtt.logs:-logs}/${mqtt.role:-gateway}.log</file>
     <rollingPolicy class="ch.qos.logback.core.rolling.SizeAndTimeBasedRollingPolicy">
       <fileNamePattern>${mqtt.logs:-logs}/${mqtt.role:-gateway}.%d{yyyy-MM-dd}.%i.log.gz</fileNamePattern>

@@ -83,6 +83,7 @@ tests:
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="few_light_queues"}', values: '1x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="boundary_ahead"}', values: '1x30'}
       - {series: 'mqtt_stepped_back{job="mqtt-gateway",instance="one"}', values: '1x30'}
+      - {series: 'mqtt_cut_off{job="mqtt-gateway",instance="one"}', values: '1x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="refuses_reads"}', values: '1x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="log_nears_limit"}', values: '1x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="log_too_long"}', values: '1x30'}
@@ -139,6 +140,7 @@ tests:
           - {labels: '{alertname="MqttFewLightQueues"}', value: 1}
           - {labels: '{alertname="MqttBoundaryAhead"}', value: 1}
           - {labels: '{alertname="MqttGatewaySteppedBack"}', value: 1}
+          - {labels: '{alertname="MqttGatewayCutOff"}', value: 1}
           - {labels: '{alertname="MqttBrokerRefusesReads"}', value: 1}
           - {labels: '{alertname="MqttBrokerLogNearsLimit"}', value: 1}
           - {labels: '{alertname="MqttBrokerLogTooLong"}', value: 1}

@@ -143,6 +143,15 @@ groups:
           description: '{{ $labels.instance }} has stepped back for {{ $value | humanizePercentage }} of five minutes; bin/mqttctl status names the broker. Check its firewall and routes.'
           help: docs/operation/operation.md#alerts
 
+      - alert: MqttGatewayCutOff
+        expr: mqtt_cut_off > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A gateway is cut off from the metadata, and has closed its clients
+          description: '{{ $labels.instance }} has no lease ({{ $value }}); its /status says what it still reaches. Check its firewall and routes.'
+          help: docs/operation/operation.md#alerts
+
       - alert: MqttGatewaysNotLinked
         expr: sum by (job, instance) (increase(mqtt_peer_events_total{way="topic"}[2m])) > 0
         for: 5m

@@ -635,7 +635,6 @@ class GatewayBeans {
     @Bean(destroyMethod = "close")
     @Nullable
     StepBack stepBack(
-            Settings settings,
             GatewayState stage,
             Metadata metadata,
             Storage storage,
@@ -643,7 +642,7 @@ class GatewayBeans {
             ThreadScheduler scheduler,
             Meters meters,
             Host host) {
-        GatewayWork work = new GatewayWork(stage, metadata, settings.connect().drainPerSecond());
+        GatewayWork work = new GatewayWork(stage, metadata);
         return storage.health()
                 .probe()
                 .map(brokers ->
@@ -660,7 +659,9 @@ class GatewayBeans {
             Metadata metadata,
             Storage storage,
             Gateways gateways,
-            ThreadScheduler scheduler) {
+            ThreadScheduler scheduler,
+            Meters meters) {
+        meters.gauge("mqtt_cut_off", () -> stage.cutOff().isPresent() ? 1 : 0);
         RouteCopy routes = RouteCopy.of(metadata.routes());
         return routes == null
                 ? null
@@ -671,7 +672,7 @@ class GatewayBeans {
                         routes,
                         storage.leaseNotices().orElse(null),
                         settings.metadata().own().timing().nodeLease(),
-                        new GatewayWork(stage, metadata, settings.connect().drainPerSecond()));
+                        new GatewayWork(stage, metadata));
     }
 
     /** Created last, because other gateways send requests at once. The monitoring pages exist before and after it. */
@@ -703,7 +704,7 @@ class GatewayBeans {
         stage.enforcesWith(server.accessChanges());
         LoopCpuTime.measure(clientLoops, ports.meters());
         stage.guardedBy(server::guardStatus);
-        stage.hasRoomFor(server::room);
+        stage.countsWith(server::room, server::stayingClients);
         stage.servesGroups(server::groupStatus);
         peering.follow(nodes);
         Launch.step("the listeners for MQTT");

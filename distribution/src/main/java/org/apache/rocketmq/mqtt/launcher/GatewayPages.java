@@ -35,6 +35,7 @@ record GatewayPages(
         Readiness own = ownReadiness();
         List<String> ofMetadata = metadataProblems();
         String problems = Stream.of(
+                        stage.steppedBack().stream(),
                         storage.problems().stream().map(BrokerProblem::text),
                         storage.findings().stream()
                                 .filter(finding -> finding.severity() != Severity.ADVICE)
@@ -46,7 +47,7 @@ record GatewayPages(
     }
 
     /** A gateway that is cut off would advise to start members that run. */
-    private List<String> metadataProblems() {
+    List<String> metadataProblems() {
         return stage.cutOff().isPresent() ? List.of() : metadata.problems();
     }
 
@@ -68,7 +69,7 @@ record GatewayPages(
         return stage.isStarting()
                 ? Readiness.notYet("starting")
                 : stage.cutOff()
-                        .or(stage::steppedBack)
+                        .or(() -> stage.steppedBack().filter(reason -> stage.drainsByItself()))
                         .filter(reason -> !stage.isDraining())
                         .map(Readiness::notYet)
                         .orElseGet(

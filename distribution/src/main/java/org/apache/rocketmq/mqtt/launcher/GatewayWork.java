@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.stepback.LeaseWatch;
 import org.apache.rocketmq.mqtt.common.internal.stepback.StepBack;
@@ -10,25 +9,23 @@ import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.jspecify.annotations.Nullable;
 
 /** What a gateway gives up when it steps back or is cut off. */
-record GatewayWork(GatewayState stage, Metadata metadata, int drainPerSecond)
-        implements StepBack.Work, LeaseWatch.Work {
-
-    /** For the last acknowledgements and the writes of the sessions. */
-    private static final Duration LAST_WRITES = Duration.ofSeconds(3);
+record GatewayWork(GatewayState stage, Metadata metadata) implements StepBack.Work, LeaseWatch.Work {
 
     @Override
-    public CompletionStage<Void> releaseDuties() {
+    public CompletionStage<Void> releaseDuties(String reason) {
+        stage.stepBack(reason);
         return metadata.releaseDuties();
     }
 
     @Override
     public void takeDuties() {
+        stage.stepBack(null);
         metadata.takeDuties();
     }
 
     @Override
-    public boolean isStarting() {
-        return stage.isStarting();
+    public boolean isRunning() {
+        return !stage.isStarting() && !stage.isStopping();
     }
 
     @Override
@@ -37,8 +34,13 @@ record GatewayWork(GatewayState stage, Metadata metadata, int drainPerSecond)
     }
 
     @Override
-    public long clients() {
-        return stage.clients().count();
+    public boolean hasSessions() {
+        return stage.clients().count() > 0;
+    }
+
+    @Override
+    public long stayingClients() {
+        return stage.stayingClients();
     }
 
     @Override
@@ -47,16 +49,13 @@ record GatewayWork(GatewayState stage, Metadata metadata, int drainPerSecond)
     }
 
     @Override
-    public Duration sendClientsAway(String reason) {
-        Duration time = Duration.ofMillis(clients() * 1_000 / Math.max(1, drainPerSecond))
-                .plus(LAST_WRITES);
-        stage.stepBack(reason);
-        return time;
+    public void sendClientsAway() {
+        stage.drainByItself(true);
     }
 
     @Override
     public void admitClients() {
-        stage.stepBack(null);
+        stage.drainByItself(false);
     }
 
     @Override

@@ -30,7 +30,7 @@ record SelfReport(
     GatewayReport create() {
         Readiness now = pages.shortReadiness();
         List<BrokerProblem> problems = storage.problems();
-        List<String> ofMetadata = pages.metadata().problems();
+        List<String> ofMetadata = pages.metadataProblems();
         String state = stage.isDraining()
                 ? GatewayReport.DRAINING
                 : now.ready() ? GatewayReport.READY : GatewayReport.NOT_READY;

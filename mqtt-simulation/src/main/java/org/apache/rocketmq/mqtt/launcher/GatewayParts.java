@@ -154,8 +154,8 @@ public final class GatewayParts {
                     peering.peers(),
                     new MetadataQueries(metadata::counts, metadata::cluster, host));
             stepBack = own(Objects.requireNonNull(
-                    beans.stepBack(settings, stage, metadata, storage, gateways, scheduler, meters, host)));
-            Optional.ofNullable(beans.leaseWatch(settings, stage, metadata, storage, gateways, scheduler))
+                    beans.stepBack(stage, metadata, storage, gateways, scheduler, meters, host)));
+            Optional.ofNullable(beans.leaseWatch(settings, stage, metadata, storage, gateways, scheduler, meters))
                     .ifPresent(this::own);
             MqttServer server = own(beans.mqttServer(
                     settings,

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.launcher.reports;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessChanges;
@@ -25,9 +26,12 @@ public final class GatewayState {
     private volatile @Nullable AccessChanges accessChanges;
     private volatile boolean started;
     private volatile boolean draining;
+    private volatile boolean isStopping;
     private volatile @Nullable String steppedBack;
+    private volatile boolean drainsByItself;
     private volatile @Nullable String cutOff;
     private volatile IntSupplier room = () -> 0;
+    private volatile LongSupplier staying = () -> 0;
 
     private record Urls(List<String> mqtt, List<String> amqp) {}
 
@@ -132,7 +136,12 @@ public final class GatewayState {
 
     /** The gateway is about to stop, so clients should use other gateways. */
     public void drain() {
+        isStopping = true;
         draining = true;
+    }
+
+    public boolean isStopping() {
+        return isStopping;
     }
 
     /** An operator sends the clients of this gateway to others, or ends that. The gateway does not stop. */
@@ -140,12 +149,21 @@ public final class GatewayState {
         change(() -> draining = isWanted);
     }
 
-    /** Like a drain, but apart from that of an operator: neither ends the other. A null reason ends it. */
+    /** Notes why the gateway has given up its duties. A null reason ends that. */
     public void stepBack(@Nullable String reason) {
-        change(() -> steppedBack = reason);
+        steppedBack = reason;
     }
 
-    /** Like {@link #stepBack}, for a gateway that has lost its lease. Ignored during the start, when it has no clients. */
+    /** Like a drain, but apart from that of an operator: neither ends the other. */
+    public void drainByItself(boolean isWanted) {
+        change(() -> drainsByItself = isWanted);
+    }
+
+    public boolean drainsByItself() {
+        return drainsByItself;
+    }
+
+    /** Like {@link #drainByItself}, for a gateway that has lost its lease. Ignored during the start, when it has no clients. */
     public void cutOff(@Nullable String reason) {
         if (served != null) {
             change(() -> cutOff = reason);
@@ -167,16 +185,22 @@ public final class GatewayState {
     }
 
     public boolean sendsClientsAway() {
-        return draining || steppedBack != null || cutOff != null;
+        return draining || drainsByItself || cutOff != null;
     }
 
-    /** Why the gateway sends its clients away by itself; empty if it does not. */
+    /** Why the gateway has given up its duties; empty if it has not. */
     public Optional<String> steppedBack() {
         return Optional.ofNullable(steppedBack);
     }
 
-    public void hasRoomFor(IntSupplier connections) {
-        room = connections;
+    public void countsWith(IntSupplier roomForConnections, LongSupplier stayingClients) {
+        room = roomForConnections;
+        staying = stayingClients;
+    }
+
+    /** The clients that no drain has sent away yet. */
+    public long stayingClients() {
+        return staying.getAsLong();
     }
 
     /** For how many further connections it has room. */

@@ -301,6 +301,11 @@ public final class MqttServer implements AutoCloseable {
         return node.connectionLimiter().room();
     }
 
+    /** See {@link LocalClients#countStaying}. */
+    public long stayingClients() {
+        return new LocalClients(node, loops.keySet().iterator().next()).countStaying();
+    }
+
     /** Makes the targets of forwards to other MQTT servers. To be called once, after {@link #start}. */
     public Function<Forward, ForwardTarget> bridges(RemoteClient remote, ClientDirectory clients) {
         BridgeServices services = new BridgeServices(

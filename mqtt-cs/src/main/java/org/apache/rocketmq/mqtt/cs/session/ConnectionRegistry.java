@@ -110,6 +110,9 @@ public final class ConnectionRegistry {
         private final CompletableFuture<Void> leaseEnd;
         /** The client's new connection, if it ended this one; the gateway is empty if it is this one. */
         volatile @Nullable Successor successor;
+        /** Whether a drain has told the connection to close. It stays registered until its messages are answered. */
+        volatile boolean isSentAway;
+
         /** Until then, a claim of the client counts as that of an operator. In milliseconds since 1970. */
         volatile long sessionChangeUntilMillis;
 

@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.access.RulesOfClients;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
@@ -209,17 +210,32 @@ public record LocalClients(NodeServices node, EventExecutor loop) implements Con
         disconnectSome(isWanted);
     }
 
+    /**
+     * The clients that no drain has sent away. Without a broker, the others wait for the answers to their messages for seconds, and
+     * would fill each batch. A group is no client: it ends with its last member.
+     */
+    private Stream<ConnectionSlot> staying() {
+        return node.registry().all().stream().filter(slot -> slot.owner() instanceof ChannelOwner && !slot.isSentAway);
+    }
+
+    /** Counts the clients that no drain has sent away. Takes time in proportion to all clients. */
+    public long countStaying() {
+        return staying().count();
+    }
+
     private void disconnectSome(BooleanSupplier isWanted) {
         if (!isWanted.getAsBoolean()) {
             return;
         }
         long batch = Math.max(1, node.settings().drainPerSecond() * DrainPace.PAUSE_MILLIS / 1_000);
-        node.registry().all().stream()
-                // a group ends with its last member, and a front moves its clients
+        staying()
                 .filter(slot ->
-                        slot.owner() instanceof ChannelOwner owner && !(owner.channel() instanceof FrontConnection))
+                        !(((ChannelOwner) slot.owner()).channel() instanceof FrontConnection)) // a front moves them
                 .limit(batch)
-                .forEach(slot -> slot.owner().end(EndRequest.STOP));
+                .forEach(slot -> {
+                    slot.isSentAway = true;
+                    slot.owner().end(EndRequest.STOP);
+                });
         Timers.after(loop, DrainPace.PAUSE_MILLIS, () -> disconnectSome(isWanted));
     }
 

@@ -157,7 +157,7 @@ public final class Metadata implements AutoCloseable {
         this.lease = new NodeLease(
                 senders, node, peerAddress, leaseMillis, scheduler, this::leaseLost, this::joinedAgain, host);
         this.nodeName = new NodeNameClaim(lease, node, peerAddress, leaseMillis, host);
-        this.duties = new MetaDuties(senders.get(Homes.ROOT), lease, node, scheduler);
+        this.duties = new MetaDuties(senders, lease, node, scheduler);
         this.nodes = new MetaNodes(node, lease, duties);
         EarlierMembers earlier = new EarlierMembers(nodes);
         nodes.listenToRevisions(earlier::clusterChanged);

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.meta.command.ClusterState;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.Result;
@@ -240,8 +241,13 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
         remains.end(node, newNode);
     }
 
-    private static LongFunction<String> newNode(SortedMap<String, NodeRow> living) {
-        List<String> nodes = List.copyOf(living.keySet());
+    /** Who gets due wills. A node that has stepped back, or still starts, could not store them. */
+    private LongFunction<String> newNode(SortedMap<String, NodeRow> living) {
+        List<String> ready = living.keySet().stream()
+                .filter(node -> transaction.head.uses(Feature.FORMAT_6)
+                        && transaction.get(Table.DUTIES, Keys.of(ClusterState.readiness(node))) != null)
+                .toList();
+        List<String> nodes = ready.isEmpty() ? List.copyOf(living.keySet()) : ready;
         return epoch -> nodes.isEmpty() ? DueWillRows.NO_NODE : nodes.get((int) (epoch % nodes.size()));
     }
 

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.compat.Features;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -32,6 +33,7 @@ import org.apache.rocketmq.mqtt.meta.state.storage.RouteReader;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The runs of nodes: what each leaves behind, and which sender may act for it. */
@@ -79,6 +81,25 @@ final class NodesTest extends StateTestBase {
 
         writer.done("n1", new Command.WriteSession(claim, List.of()));
         assertThat(wills("n1", 1)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none, 0", "2.1.0, 2"})
+    void aNodeThatIsNotReadyGetsNoDueWills(String compatibleWith, int ofIdleNode) {
+        Set<String> features = Features.compatibleWith(compatibleWith).names();
+        for (String node : List.of("n1", "n2", "n3")) {
+            writer.done(node, new Command.JoinNode(node, 2, node + ":1", null, features));
+        }
+        writer.done("n2", new Command.TakeDuty("n2", 2, ClusterState.readiness("n2")));
+        for (int client = 0; client < 4; client++) {
+            writer.claim("n1", "c" + client, true, will("w"));
+        }
+
+        writer.done("n1", new Command.LeaveNode("n1", 2));
+        writer.done("leader", new Command.ExpireNodes(0));
+
+        assertThat(wills("n3", 2)).hasSize(ofIdleNode);
+        assertThat(wills("n2", 2)).hasSize(4 - ofIdleNode);
     }
 
     @Test

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.stepback;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +32,9 @@ public final class StepBack implements AutoCloseable {
     /** A connection that was only reset, or a route that changes, works again sooner. */
     private static final long BEFORE_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
 
+    /** After the last client was sent away: for its last acknowledgements and the write of its session. */
+    private static final long LAST_WRITES_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     /** The gateway returns after so many checks in a row in which no other was better. One lost answer is no reason. */
     private static final int CHECKS_TO_RETURN = 4;
 
@@ -40,22 +42,27 @@ public final class StepBack implements AutoCloseable {
     public interface Work {
 
         /** Completes when the duties are released. None is taken until {@link #takeDuties}. */
-        CompletionStage<Void> releaseDuties();
+        CompletionStage<Void> releaseDuties(String reason);
 
         void takeDuties();
 
-        boolean isStarting();
+        /** False while it starts or stops. */
+        boolean isRunning();
 
         /** Whether it accepts clients. */
         boolean isServing();
 
-        long clients();
+        /** Whether a connection or a group is left. */
+        boolean hasSessions();
+
+        /** The clients that have not been sent away. */
+        long stayingClients();
 
         /** For how many further connections it has room. */
         long room();
 
-        /** Refuses and disconnects clients until {@link #admitClients}. Returns how long disconnecting them should take. */
-        Duration sendClientsAway(String reason);
+        /** Refuses and disconnects clients until {@link #admitClients}. */
+        void sendClientsAway();
 
         void admitClients();
 
@@ -87,6 +94,10 @@ public final class StepBack implements AutoCloseable {
 
     private CompletableFuture<Void> dutiesReleased = CompletableFuture.completedFuture(null);
     private @Nullable Long drainedAtNanos;
+    /** Whether this step back has begun a drain, which goes on when the others have room again. */
+    private boolean hasDrained;
+
+    private long stayingClients;
     private long emptyByNanos;
 
     public StepBack(
@@ -111,13 +122,10 @@ public final class StepBack implements AutoCloseable {
     }
 
     private void check() {
-        if (work.isStarting()) {
+        if (!work.isRunning()) {
             return;
         }
-        // A connection that waits for the broker must not hold up the groups and wills. The end of the lease closes it.
-        if (phase == Phase.DRAINING
-                && dutiesReleased.isDone()
-                && (work.clients() == 0 || host.nanos() - emptyByNanos >= 0)) {
+        if (phase == Phase.DRAINING && isDrained() && dutiesReleased.isDone()) {
             phase = Phase.EMPTY;
             work.startNewRun();
         }
@@ -139,8 +147,27 @@ public final class StepBack implements AutoCloseable {
                 }));
     }
 
+    /**
+     * Follows the progress of the drain, because a front moves its clients at a pace of its own. A connection that waits for the
+     * broker must not hold up the groups and wills, so the end of the lease closes it.
+     */
+    private boolean isDrained() {
+        long now = host.nanos();
+        boolean isOver = now - emptyByNanos >= 0;
+        long staying = work.stayingClients();
+        if (staying < stayingClients) {
+            stayingClients = staying;
+            emptyByNanos = now + LAST_WRITES_NANOS;
+            isOver = false;
+        }
+        if (!work.hasSessions()) {
+            emptyByNanos = now; // the end of the last claim is written until the next check
+        }
+        return isOver;
+    }
+
     private void decide(List<String> unreached, Comparison found, long askedAtNanos) {
-        if (isClosed) {
+        if (isClosed || !work.isRunning()) {
             return;
         }
         if (!found.areMajority()) {
@@ -168,13 +195,28 @@ public final class StepBack implements AutoCloseable {
         if (phase == Phase.SERVING) {
             LOG.warn("this gateway has {}. Check its network. It returns by itself", reason);
             phase = Phase.WITHOUT_DUTIES;
-            dutiesReleased = work.releaseDuties().toCompletableFuture();
+            hasDrained = false;
+            dutiesReleased = work.releaseDuties(reason).toCompletableFuture();
         }
-        boolean isDue = drainedAtNanos == null || now - drainedAtNanos >= BETWEEN_DRAINS_NANOS;
-        if (phase == Phase.WITHOUT_DUTIES && isDue && found.room() >= work.clients()) {
+        if (phase == Phase.EMPTY) {
+            return;
+        }
+        long staying = work.stayingClients();
+        boolean haveRoom = found.room() >= staying;
+        boolean isDue =
+                hasDrained || staying == 0 || drainedAtNanos == null || now - drainedAtNanos >= BETWEEN_DRAINS_NANOS;
+        if (phase == Phase.DRAINING && !haveRoom) {
+            phase = Phase.WITHOUT_DUTIES;
+            work.admitClients();
+        } else if (phase == Phase.WITHOUT_DUTIES && haveRoom && isDue) {
             phase = Phase.DRAINING;
-            drainedAtNanos = now;
-            emptyByNanos = now + work.sendClientsAway(reason).toNanos();
+            hasDrained = true;
+            if (staying > 0) {
+                drainedAtNanos = now;
+            }
+            stayingClients = staying;
+            emptyByNanos = now + LAST_WRITES_NANOS;
+            work.sendClientsAway();
         }
     }
 

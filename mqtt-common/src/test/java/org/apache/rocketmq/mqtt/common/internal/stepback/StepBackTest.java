@@ -158,6 +158,54 @@ final class StepBackTest {
     }
 
     @Test
+    void keepsItsLeaseWhileItsClientsLeave() {
+        sick.loses("a");
+        pass(4);
+        while (sick.clients > 0) {
+            sick.clients -= 5;
+            pass(1);
+            assertThat(sick.steps.contains("starts a new run")).isEqualTo(sick.clients == 0);
+        }
+    }
+
+    @Test
+    void interruptsItsDrainWhileTheOthersHaveNoRoom() {
+        sick.loses("a");
+        pass(4);
+        one.room = 0;
+        two.room = 0;
+        pass(20);
+        assertThat(sick.steps).containsExactly("releases duties", "sends clients away", "admits clients");
+
+        two.room = 100;
+        pass(4);
+        assertThat(sick.steps).endsWith("admits clients", "sends clients away", "starts a new run");
+    }
+
+    @Test
+    void withoutClientsItGivesUpItsGroupsEachTime() {
+        for (int round = 0; round < 3; round++) {
+            sick.loses("a");
+            pass(7);
+            sick.clients = 0;
+            sick.reachesAll();
+            pass(3);
+        }
+
+        assertThat(sick.steps).filteredOn("starts a new run"::equals).hasSize(3);
+    }
+
+    @Test
+    void leavesItsLeaseToAStop() {
+        sick.loses("a");
+        pass(4);
+        sick.isRunning = false;
+        pass(30);
+
+        assertThat(sick.steps).containsExactly("releases duties", "sends clients away");
+    }
+
+    @Test
     void movesClientsAtMostOnceAMinute() {
         for (int second = 0; second < 60; second += 10) {
             sick.loses("a");
@@ -190,7 +238,9 @@ final class StepBackTest {
         CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
         String reason = "";
         boolean isServing = true;
+        boolean isRunning = true;
         long room = 1_000;
+        long clients = 100;
 
         Gateway(String name) {
             InMemoryCluster.Member member = cluster.join(name);
@@ -225,7 +275,8 @@ final class StepBackTest {
         }
 
         @Override
-        public CompletionStage<Void> releaseDuties() {
+        public CompletionStage<Void> releaseDuties(String why) {
+            reason = why;
             steps.add("releases duties");
             return released;
         }
@@ -236,8 +287,8 @@ final class StepBackTest {
         }
 
         @Override
-        public boolean isStarting() {
-            return false;
+        public boolean isRunning() {
+            return isRunning;
         }
 
         @Override
@@ -246,8 +297,13 @@ final class StepBackTest {
         }
 
         @Override
-        public long clients() {
-            return 100;
+        public boolean hasSessions() {
+            return clients > 0;
+        }
+
+        @Override
+        public long stayingClients() {
+            return clients;
         }
 
         @Override
@@ -256,10 +312,8 @@ final class StepBackTest {
         }
 
         @Override
-        public Duration sendClientsAway(String why) {
+        public void sendClientsAway() {
             steps.add("sends clients away");
-            reason = why;
-            return Duration.ofSeconds(2);
         }
 
         @Override

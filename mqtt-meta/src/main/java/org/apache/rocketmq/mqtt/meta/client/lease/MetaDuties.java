@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.port.Duties.Duty;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.ClusterState;
 import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +39,7 @@ public final class MetaDuties implements Duties, AutoCloseable {
     private static final Backoff PAUSES = new Backoff(500, 500);
 
     private final MetaClient client;
+    private final List<MetaClient> furtherPartitions;
     private final NodeLease lease;
     private final String node;
     private final String readyDuty;
@@ -54,8 +56,10 @@ public final class MetaDuties implements Duties, AutoCloseable {
 
     private volatile boolean closed;
 
-    public MetaDuties(MetaClient client, NodeLease lease, String node, Scheduler scheduler) {
-        this.client = client;
+    /** @param clients by the number of their partition; the root has the duties */
+    public MetaDuties(List<MetaClient> clients, NodeLease lease, String node, Scheduler scheduler) {
+        this.client = clients.get(Homes.ROOT);
+        this.furtherPartitions = clients.subList(1, clients.size());
         this.lease = lease;
         this.node = node;
         this.readyDuty = ClusterState.readiness(node);
@@ -76,15 +80,30 @@ public final class MetaDuties implements Duties, AutoCloseable {
         later(() -> localDuties.putIfAbsent(readyDuty, new LocalDuty(readyDuty, new Ready())));
     }
 
-    /** The special duty that marks this node as ready. It needs no work. */
-    private static final class Ready implements Duty {
+    /** The special duty that marks this node as ready. Each partition gives due wills only to nodes that have the mark there. */
+    private final class Ready implements Duty {
+
+        private volatile @Nullable Command latest;
 
         @Override
-        public void begin(BooleanSupplier sure) {}
+        public void begin(BooleanSupplier sure) {
+            tellFurtherPartitions(new Command.TakeDuty(node, lease.incarnation(), readyDuty));
+        }
 
         @Override
         public CompletionStage<Void> end() {
+            tellFurtherPartitions(new Command.ReleaseDuty(node, lease.incarnation(), readyDuty));
             return CompletableFuture.completedStage(null);
+        }
+
+        @SuppressWarnings("ReferenceEquality") // an equal command may follow its opposite
+        private void tellFurtherPartitions(Command command) {
+            latest = command;
+            Retry retry = new Retry(PAUSES, scheduler::after, () -> !closed && latest == command);
+            for (MetaClient partition : furtherPartitions) {
+                CompletionStage<Outcome> unused = retry.run(failures ->
+                        latest == command ? partition.send(command) : CompletableFuture.<Outcome>completedStage(null));
+            }
         }
     }
 

@@ -37,7 +37,7 @@ final class MetaDutiesTest {
             log, "sender", MetaClient.PATIENCE, fault -> {}, new CountingMeters(), scheduler, Host.system());
     private final NodeLease lease =
             new NodeLease(List.of(client), "n", "n:1", LEASE_MILLIS, scheduler, () -> {}, () -> {}, Host.system());
-    private final MetaDuties duties = new MetaDuties(client, lease, "n", scheduler);
+    private final MetaDuties duties = new MetaDuties(List.of(client), lease, "n", scheduler);
 
     @AfterEach
     void close() {

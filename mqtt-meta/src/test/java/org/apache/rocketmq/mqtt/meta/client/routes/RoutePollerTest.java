@@ -60,7 +60,7 @@ final class RoutePollerTest {
                         transport, "n", patience, fault -> {}, new CountingMeters(), scheduler, Host.system());
                 NodeLease lease = new NodeLease(
                         List.of(client), "n", "n:1", 60_000, scheduler, () -> {}, () -> {}, Host.system());
-                MetaDuties duties = new MetaDuties(client, lease, "n", scheduler);
+                MetaDuties duties = new MetaDuties(List.of(client), lease, "n", scheduler);
                 RoutePoller poller = new RoutePoller(
                         transport,
                         replica,

@@ -54,7 +54,7 @@ final class MetaRouteTableTest {
     private final RouteReplica replica = new RouteReplica("n", meters, Host.system());
     private final NodeLease lease =
             new NodeLease(List.of(client), "n", "n:1", 60_000, scheduler, () -> {}, () -> {}, Host.system());
-    private final MetaNodes nodes = new MetaNodes("n", lease, new MetaDuties(client, lease, "n", scheduler));
+    private final MetaNodes nodes = new MetaNodes("n", lease, new MetaDuties(List.of(client), lease, "n", scheduler));
     private final MetaOperations meta = operations();
     private final MetaRouteTable routes = new MetaRouteTable(meta, replica, lease, nodes, 0, scheduler);
     private final MetaRouteTable withGrace = new MetaRouteTable(meta, replica, lease, nodes, 5_000, scheduler);
