@@ -256,10 +256,15 @@ final class BrokerMerge extends MessageSource {
         return nextStoredAtMillis < storedAtMillis
                 && !(isLive && isOtherLive)
                 && !isStuck
-                && awaitedCut == null
+                && !waitsAtCut()
                 && mayHaveMessages()
                 && ((earliest != null && earliest.expectsMessages())
                         || queues.stream().anyMatch(QueueDelivery::expectsMessages));
+    }
+
+    /** The asking merge may have reached the cut in its present turn, and this one is told only after that turn. */
+    private boolean waitsAtCut() {
+        return awaitedCut != null && merges != null && !merges.haveReachedElsewhere(broker, awaitedCut);
     }
 
     void markStuck() {
