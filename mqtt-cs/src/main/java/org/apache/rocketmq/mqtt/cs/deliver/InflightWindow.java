@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.deliver.AckTimeouts.Wait;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.DeliveryMemory;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.AckListener;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,7 +139,7 @@ final class InflightWindow {
 
     RecordedAhead ahead() {
         if (ahead == null) {
-            ahead = new RecordedAhead(context, inflight(), this::drop, onRoom);
+            ahead = new RecordedAhead(context, inflight(), this::drop, this::dropExpired, onRoom);
         }
         return ahead;
     }
@@ -382,6 +383,16 @@ final class InflightWindow {
             completed(packetId);
         } else {
             context.meters.unexpectedAcks.increment();
+        }
+    }
+
+    /** The lifetime of a message has ended before it was first sent, so the client does not know its packet id. */
+    void dropExpired(OutgoingMessage unsent) {
+        context.omissions.count(Omission.EXPIRED, 1);
+        context.omissions.trace(unsent.message(), Omission.EXPIRED);
+        Delivery delivery = get(unsent.packetId());
+        if (delivery != null) {
+            drop(delivery, Omission.EXPIRED);
         }
     }
 

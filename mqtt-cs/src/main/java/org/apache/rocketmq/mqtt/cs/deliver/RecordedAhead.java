@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -27,6 +28,7 @@ final class RecordedAhead {
     private final DeliveryContext context;
     private final Inflight inflight;
     private final BiConsumer<Delivery, Omission> onDropped;
+    private final Consumer<OutgoingMessage> onExpired;
     private final Runnable onEmpty;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
@@ -40,12 +42,14 @@ final class RecordedAhead {
     private static final class Waiting {
         final OutgoingMessage head;
         final CachedMessage content;
+        final long expiresAtMillis;
         boolean mustBeRecorded;
         boolean awaitsAck;
 
-        Waiting(OutgoingMessage head, CachedMessage content) {
+        Waiting(OutgoingMessage head, CachedMessage content, long expiresAtMillis) {
             this.head = head;
             this.content = content;
+            this.expiresAtMillis = expiresAtMillis;
         }
 
         boolean isAtMostOnce() {
@@ -55,17 +59,22 @@ final class RecordedAhead {
 
     /** @param onDropped gets a message in flight that the broker has deleted meanwhile */
     RecordedAhead(
-            DeliveryContext context, Inflight inflight, BiConsumer<Delivery, Omission> onDropped, Runnable onEmpty) {
+            DeliveryContext context,
+            Inflight inflight,
+            BiConsumer<Delivery, Omission> onDropped,
+            Consumer<OutgoingMessage> onExpired,
+            Runnable onEmpty) {
         this.context = context;
         this.inflight = inflight;
         this.onDropped = onDropped;
+        this.onExpired = onExpired;
         this.onEmpty = onEmpty;
     }
 
     /** One of QoS 1 or 2 must be in flight, and the writer must have it. */
     void add(OutgoingMessage message) {
         CachedMessage content = context.loop.cache.keep(message.message(), message.source());
-        Waiting next = new Waiting(message.with(content.head()), content);
+        Waiting next = new Waiting(message.with(content.head()), content, message.endOfWait(context.loop.host));
         waiting.add(next);
         atMostOnce += next.isAtMostOnce() ? 1 : 0;
         if (context.output.awaitsAck()) {
@@ -195,7 +204,7 @@ final class RecordedAhead {
                 onDropped.accept(delivery, Omission.NOT_REPEATED);
             }
         } else if (first.isAtMostOnce() || (delivery != null && !delivery.released())) {
-            context.output.writeRecorded(first.head.with(whole));
+            context.output.writeUnlessExpired(first.head.with(whole), first.expiresAtMillis, onExpired);
         }
         first.content.release();
     }

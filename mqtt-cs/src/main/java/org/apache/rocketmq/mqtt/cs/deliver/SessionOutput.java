@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.AwaitedAck;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Expiry;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Outlet;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
@@ -56,7 +57,8 @@ final class SessionOutput {
     private long foreignSentAtNanos;
     private boolean closed;
 
-    private record Unrecorded(OutgoingMessage head, CachedMessage content, BooleanSupplier isOfSession) {}
+    private record Unrecorded(
+            OutgoingMessage head, CachedMessage content, long expiresAtMillis, BooleanSupplier isOfSession) {}
 
     SessionOutput(
             EventLoopDelivery loop,
@@ -77,12 +79,11 @@ final class SessionOutput {
 
     /** Writes a message, or keeps it if it, or one before it, must be recorded first. */
     void write(OutgoingMessage message) {
-        count(message);
         mustRecord |= message.qos() == Qos.EXACTLY_ONCE && writer.isStored();
         if (unrecorded != null || mustRecord || awaitsAck()) {
             keep(message, () -> true);
         } else {
-            send(message);
+            writeRecorded(message);
         }
     }
 
@@ -92,7 +93,6 @@ final class SessionOutput {
      * @param isOfSession asked then; false if the message turns out to belong to another session, or the client has it
      */
     void writeWhenMoved(OutgoingMessage message, BooleanSupplier isOfSession) {
-        count(message);
         mustRecord = true;
         keep(message, isOfSession);
     }
@@ -102,7 +102,8 @@ final class SessionOutput {
             unrecorded = new ArrayDeque<>(2);
         }
         CachedMessage content = loop.cache.keep(message.message(), message.source());
-        unrecorded.add(new Unrecorded(message.with(content.head()), content, isOfSession));
+        unrecorded.add(
+                new Unrecorded(message.with(content.head()), content, message.endOfWait(loop.host), isOfSession));
         unrecordedBytes += message.message().weight();
     }
 
@@ -174,13 +175,17 @@ final class SessionOutput {
         return unrecorded != null;
     }
 
-    /** Records the messages that wait, sends them and runs the callback. */
-    void record(Runnable onSent) {
+    /**
+     * Records the messages that wait, sends them and runs the callback.
+     *
+     * @param onExpired gets a message that is not sent, because its lifetime has ended while it waited
+     */
+    void record(Consumer<OutgoingMessage> onExpired, Runnable onSent) {
         afterAck(() -> {
             if (mustRecord) {
-                writer.flush(() -> sendRecorded(onSent));
+                writer.flush(() -> sendRecorded(onExpired, onSent));
             } else {
-                sendRecorded(onSent);
+                sendRecorded(onExpired, onSent);
             }
         });
     }
@@ -206,18 +211,18 @@ final class SessionOutput {
         }
     }
 
-    private void sendRecorded(Runnable onSent) {
+    private void sendRecorded(Consumer<OutgoingMessage> onExpired, Runnable onSent) {
         while (unrecorded != null && !unrecorded.isEmpty()) {
             CachedMessage content = unrecorded.element().content;
             Message whole = content.get();
             if (whole == null) {
                 outlet.flush();
-                reread(content, onSent);
+                reread(content, () -> sendRecorded(onExpired, onSent));
                 return;
             }
             Unrecorded next = unrecorded.remove();
             if (next.isOfSession.getAsBoolean()) {
-                send(next.head.with(whole));
+                writeUnlessExpired(next.head.with(whole), next.expiresAtMillis, onExpired);
             }
             content.release();
         }
@@ -228,12 +233,21 @@ final class SessionOutput {
         }
     }
 
-    private void reread(CachedMessage evicted, Runnable onSent) {
+    /** Like {@link #writeRecorded}, for a message that has waited. See {@link OutgoingMessage#endOfWait}. */
+    void writeUnlessExpired(OutgoingMessage message, long expiresAtMillis, Consumer<OutgoingMessage> onExpired) {
+        if (Expiry.hasPassed(expiresAtMillis, loop.host) && !outlet.takesExpired()) {
+            onExpired.accept(message);
+        } else {
+            writeRecorded(message);
+        }
+    }
+
+    private void reread(CachedMessage evicted, Runnable then) {
         if (evicted.isGone()) { // it is in flight, so the next connection drops and reports it
             owner.fail(new GatewayException(
                     GatewayException.Category.RETRY, "a message was deleted before it could be sent"));
         } else {
-            evicted.read(loop.executor, () -> !closed, () -> PortCall.run(() -> sendRecorded(onSent), owner));
+            evicted.read(loop.executor, () -> !closed, () -> PortCall.run(then, owner));
         }
     }
 

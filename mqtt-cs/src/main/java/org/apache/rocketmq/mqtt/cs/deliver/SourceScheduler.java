@@ -141,7 +141,7 @@ final class SourceScheduler implements SessionScheduler.Session {
         }
         int delivered = MESSAGES_PER_BATCH - left;
         if (output.isWaiting()) {
-            output.record(this::afterOutput);
+            output.record(window::dropExpired, this::afterOutput);
         }
         if (delivered > 0) {
             noteChange();

@@ -5,8 +5,15 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.pubComp;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubRec;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
@@ -56,6 +63,49 @@ final class RecordedAheadTest {
 
     private List<String> payloads() {
         return client.payloads().stream().map(each -> each.replace("\0", "")).toList();
+    }
+
+    private void storeExpiring(String payload, Duration lifetime) {
+        gateway.store(new Message(new TopicName("a"), Payload.ofUtf8(payload), Qos.EXACTLY_ONCE, false, null)
+                .with(PublishProperties.NONE.expiringAt(System.currentTimeMillis() + lifetime.toMillis())));
+    }
+
+    @Test
+    void aMessageThatExpiresWhileItWaitsForRoomIsNotSent_MQTT5_3_3_2_5() {
+        storeExpiring("short", Duration.ofMinutes(1));
+        store(2, "m4");
+        client.send(pubRec(1), pubRec(2));
+        client.ignore();
+
+        fakes.laterMillis = Duration.ofMinutes(2).toMillis();
+        client.send(pubComp(1));
+
+        assertThat(received()).containsExactly("PUBLISH q2 id=4 a m4");
+    }
+
+    @Test
+    void aMessageThatExpiresWhileItWaitsForItsRecordIsNeverSent_MQTT5_3_3_2_5() {
+        client.send(pubRec(1), pubRec(2));
+        client.send(pubComp(1), pubComp(2));
+        client.ignore();
+        fakes.writes.shut();
+        storeExpiring("short", Duration.ofMinutes(1));
+        store(2, "m4");
+
+        fakes.laterMillis = Duration.ofMinutes(2).toMillis();
+        fakes.writes.open();
+        gateway.run();
+        assertThat(received()).containsExactly("PUBLISH q2 id=4 a m4");
+
+        gateway.pass(Duration.ofSeconds(2));
+        fakes.cluster.kill("here");
+        fakes.metadata.nodeDied();
+        client = next.open();
+        client.send(CONNECT);
+        assertThat(new String(
+                        HexFormat.of().parseHex(client.receivedBytes().replace(" ", "")), StandardCharsets.ISO_8859_1))
+                .endsWith("m4")
+                .doesNotContain("short");
     }
 
     @Test

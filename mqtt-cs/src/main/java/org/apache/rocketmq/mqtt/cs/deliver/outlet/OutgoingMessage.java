@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver.outlet;
 
+import java.time.InstantSource;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -32,6 +33,15 @@ public record OutgoingMessage(
     public OutgoingMessage with(Message other) {
         return new OutgoingMessage(
                 other, qos, packetId, source, options, storedAtMillis, expiresAtMillis, isRepeated, hasOtherReaders);
+    }
+
+    /**
+     * When a message that begins to wait for its record or for room is dropped instead of sent [MQTT5-3.3.2-5]; 0: never.
+     * A repeated message must be sent, because the receiver may have it.
+     */
+    public long endOfWait(InstantSource clock) {
+        long expiresAt = message.properties().expiresAtMillis();
+        return isRepeated || expiresAt == 0 ? 0 : Expiry.whileConnected(expiresAt, clock.millis());
     }
 
     /** The first attempt of a message that only this session gets. */
