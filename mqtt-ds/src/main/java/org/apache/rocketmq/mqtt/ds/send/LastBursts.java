@@ -4,12 +4,16 @@ package org.apache.rocketmq.mqtt.ds.send;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
@@ -22,9 +26,11 @@ import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +53,7 @@ final class LastBursts {
     private final long longestBurstMillis;
     private final Set<String> livingWriters;
     private final List<Part> found = new ArrayList<>();
+    private final Set<String> keysOfEntries = new HashSet<>();
     private long latestMillis;
 
     /** A message of QoS 1 or 2 in a burst. */
@@ -63,36 +70,51 @@ final class LastBursts {
     }
 
     /** The bursts by their ids, in the order of the log. */
-    CompletionStage<Map<String, List<Part>>> find(ParentTopics parents) {
+    CompletionStage<Map<String, List<Part>>> find(ParentTopics parents, Function<TopicName, String> topicOfCopies) {
         return cluster.routes()
                 .topics()
                 .thenCompose(topics -> Stages.inTurn(
-                        topics.stream().filter(parents::isOpen).sorted().toList(), this::searchTopic))
+                        topics.stream().filter(parents::isOpen).sorted().toList(),
+                        topic -> searchTopic(cluster.openTopics().queues(topic), this::note)))
+                .thenCompose(searched -> Stages.inTurn(
+                        found.stream()
+                                .filter(each -> each.qos == Qos.EXACTLY_ONCE && isRecent(each.storedAtMillis))
+                                .map(each -> topicOfCopies.apply(each.topic))
+                                .distinct()
+                                .toList(),
+                        topic -> searchTopic(cluster.routes().queues(topic), this::noteEntry)))
                 .thenApply(done -> found.stream()
                         .filter(each -> isRecent(each.storedAtMillis))
                         .sorted(Comparator.comparingLong(each -> each.target.logOffset()))
                         .collect(Collectors.groupingBy(Part::burst, LinkedHashMap::new, Collectors.toList())));
     }
 
+    /**
+     * Whether the log has kept another entry for a message that {@link #find} has returned. If a publisher leaves between the
+     * two steps of a burst, no reference is ever stored, and its next gateway stores a copy.
+     */
+    boolean hasEntry(Part part) {
+        return part.qos == Qos.EXACTLY_ONCE && keysOfEntries.contains(part.uniqueKey);
+    }
+
     private boolean isRecent(long storedAtMillis) {
         return storedAtMillis >= latestMillis - longestBurstMillis;
     }
 
-    private CompletionStage<Void> searchTopic(String topic) {
-        return cluster.openTopics()
-                .queues(topic)
-                .thenCompose(route -> Stages.inTurn(
-                        route.stream()
-                                .flatMap(queues -> queues.readable().stream())
-                                .filter(queue -> queue.broker().equals(broker))
-                                .toList(),
-                        this::searchQueue));
+    private CompletionStage<Void> searchTopic(
+            CompletionStage<Optional<TopicQueues>> topic, Consumer<MessageExt> reader) {
+        return topic.thenCompose(route -> Stages.inTurn(
+                route.stream()
+                        .flatMap(queues -> queues.readable().stream())
+                        .filter(queue -> queue.broker().equals(broker))
+                        .toList(),
+                queue -> searchQueue(queue, reader)));
     }
 
-    private CompletionStage<Void> searchQueue(QueueAddress queue) {
+    private CompletionStage<Void> searchQueue(QueueAddress queue, Consumer<MessageExt> reader) {
         return new QueueOffsetSearch(cluster.calls(), queue, end)
                 .run()
-                .thenCompose(cut -> readBack(queue, Math.max(0, cut.offset() - MOST_MESSAGES), cut.offset(), 1))
+                .thenCompose(cut -> readBack(queue, Math.max(0, cut.offset() - MOST_MESSAGES), cut.offset(), 1, reader))
                 .exceptionally(fault -> {
                     if (GatewayException.of(fault).category() == GatewayException.Category.RETRY
                             && !BrokerCalls.isTopicMissing(fault)) {
@@ -103,26 +125,27 @@ final class LastBursts {
                 });
     }
 
-    private CompletionStage<Void> readBack(QueueAddress queue, long lowest, long to, int count) {
+    private CompletionStage<Void> readBack(
+            QueueAddress queue, long lowest, long to, int count, Consumer<MessageExt> reader) {
         long from = Math.max(lowest, to - count);
         return from == to
                 ? CompletableFuture.completedStage(null)
-                : read(queue, from, to)
-                        .thenCompose(goesOn -> readBack(queue, goesOn ? lowest : from, from, MOST_PER_PULL));
+                : read(queue, from, to, reader)
+                        .thenCompose(goesOn -> readBack(queue, goesOn ? lowest : from, from, MOST_PER_PULL, reader));
     }
 
     /** Returns whether earlier messages may belong to such bursts, too. */
-    private CompletionStage<Boolean> read(QueueAddress queue, long from, long to) {
+    private CompletionStage<Boolean> read(QueueAddress queue, long from, long to, Consumer<MessageExt> reader) {
         return cluster.calls()
                 .pullFromMaster(queue, PullFilter.ALL, from, (int) (to - from))
                 .thenCompose(pulled -> {
                     List<MessageExt> messages = List.copyOf(pulled.messages());
-                    messages.forEach(this::note);
+                    messages.forEach(reader);
                     boolean goesOn = !messages.isEmpty()
                             && isRecent(messages.get(0).getStoreTimestamp())
                             && isOfFormerMaster(messages.get(0));
                     return pulled.next() > from && pulled.next() < to
-                            ? read(queue, pulled.next(), to).thenApply(rest -> goesOn)
+                            ? read(queue, pulled.next(), to, reader).thenApply(rest -> goesOn)
                             : CompletableFuture.completedStage(goesOn);
                 });
     }
@@ -131,6 +154,13 @@ final class LastBursts {
     private boolean isOfFormerMaster(MessageExt stored) {
         return broker.hasController()
                 || !stored.getStoreHost().equals(cluster.calls().resolvedMaster(broker));
+    }
+
+    private void noteEntry(MessageExt stored) {
+        OnceKeys once = OnceKeys.of(stored);
+        if (once != null) {
+            keysOfEntries.addAll(once.keys());
+        }
     }
 
     private void note(MessageExt stored) {

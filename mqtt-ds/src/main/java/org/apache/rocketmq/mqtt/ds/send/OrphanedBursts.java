@@ -12,6 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Duties;
@@ -125,12 +126,12 @@ public final class OrphanedBursts implements Duties.Duty {
     }
 
     private CompletionStage<Void> restoreBefore(long position, Broker broker, Set<String> living) {
-        return new LastBursts(
-                        senders.cluster(), broker, position, senders.settings().storeTimeout(), living)
-                .find(directories.parents())
+        LastBursts last = new LastBursts(
+                senders.cluster(), broker, position, senders.settings().storeTimeout(), living);
+        return last.find(directories.parents(), senders.settings()::dispatchTopicFor)
                 .thenCompose(bursts -> Stages.inTurn(
                         bursts.values(),
-                        parts -> whenRoutesAreKnown(parts).thenCompose(known -> restore(broker, parts))));
+                        parts -> whenRoutesAreKnown(parts).thenCompose(known -> restore(broker, parts, last))));
     }
 
     private CompletionStage<Void> whenRoutesAreKnown(List<LastBursts.Part> parts) {
@@ -142,14 +143,17 @@ public final class OrphanedBursts implements Duties.Duty {
                 : directories.queues().learnClients();
     }
 
-    private CompletionStage<Void> restore(Broker broker, List<LastBursts.Part> found) {
+    private CompletionStage<Void> restore(Broker broker, List<LastBursts.Part> found, LastBursts last) {
         Set<String> seen = new HashSet<>(); // a batch without an answer was sent again
         List<LastBursts.Part> parts = found.stream()
                 .filter(each -> seen.add(each.uniqueKey()))
                 .limit(Reference.MOST)
                 .toList();
+        // A second entry would add a message to the subscriptions that have begun since the first.
         Map<String, Long> bits = ReferenceWriter.bitsOf(parts.stream()
-                .map(each -> directories.queues().queuesFor(each.topic()))
+                .map(each -> last.hasEntry(each)
+                        ? Set.<QueueName>of()
+                        : directories.queues().queuesFor(each.topic()))
                 .toList());
         Reference reference = new Reference(
                 parts.get(0).burst(),
