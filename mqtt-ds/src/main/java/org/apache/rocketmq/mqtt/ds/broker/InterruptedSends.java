@@ -8,7 +8,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 public final class InterruptedSends {
 
     /** How long a running broker may take to read the received data of a connection. */
-    private static final long READ_NANOS = 1_000_000_000L;
+    public static final long READ_NANOS = 1_000_000_000L;
 
     private final AtomicInteger ended = new AtomicInteger(); // number of connections; wraps around
 

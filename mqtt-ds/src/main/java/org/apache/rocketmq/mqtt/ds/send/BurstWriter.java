@@ -60,6 +60,10 @@ final class BurstWriter {
             return publication.original().outgoing().permit.getAsBoolean();
         }
 
+        boolean isWithdrawn() {
+            return publication.original().outgoing().isWithdrawn.getAsBoolean();
+        }
+
         Identity identity() {
             return publication.original().outgoing().identity();
         }
@@ -182,6 +186,7 @@ final class BurstWriter {
                 content, items, broker, () -> messages.stream().allMatch(Unlisted::isPermitted));
         Outgoing reference = entry.outgoing();
         reference.ignorePauses();
+        reference.isWithdrawn = () -> messages.stream().allMatch(Unlisted::isWithdrawn);
         long mark = Math.max(0, broker.mark());
         reference.identify(identityOf(messages.stream().map(Unlisted::identity).toList(), content, broker));
         return references.store(ReferenceWriter.senderOf(content), entry).handle((stored, fault) -> {
@@ -250,7 +255,8 @@ final class BurstWriter {
 
     /**
      * Only messages of QoS 1 may get a copy while the reference may be stored, too. Those behind a message that the client
-     * sends again must not overtake it.
+     * sends again must not overtake it. If a stalled index holds the reference, the copies would go to another broker, where
+     * readers do not know them as copies. So these messages are refused, as single ones are.
      */
     private void notReferred(Broker broker, Outgoing reference, List<Unlisted> messages) {
         if (reference.isUnanswered()) {
@@ -258,7 +264,9 @@ final class BurstWriter {
         }
         GatewayException fault =
                 new GatewayException(Category.RETRY, broker + " has not added the message to its light queues");
-        boolean comesAgain = false;
+        boolean comesAgain = reference.unindexedAt != null && broker.answers()
+                && !broker.delivers()
+                && senders.cluster().masters().stream().anyMatch(Broker::delivers);
         for (Unlisted each : messages) {
             Publication publication = each.publication();
             Once once = publication.deduplication();

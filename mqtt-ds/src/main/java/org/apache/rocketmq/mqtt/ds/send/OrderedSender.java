@@ -71,6 +71,7 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
     /** Sends the oldest message, and others with it if possible. */
     private void sendFrom(Outgoing oldest) {
         oldest.beginTurn();
+        oldest.endIfWithdrawn();
         SendAttempts own = attempts.of(oldest);
         if (oldest.isLate()) {
             drop(oldest, true, own.late());
@@ -218,6 +219,7 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
             LOG.debug("topic={} publisher={} not stored yet: {}", own.topic(), own.publisher(), fault.toString());
             context.log().retries.increment();
             context.topics().recheck(own.parent());
+            message.endIfWithdrawn();
         }
         if (retry && message.isAtMostOnce && message.isUnanswered()) {
             drop(message, false, fault); // [MQTT-4.3.1-1]

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.broker.InterruptedSends;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
@@ -116,6 +117,12 @@ final class Outgoing {
     /** Whether this gateway may still store the message, if no broker has it. */
     final BooleanSupplier permit;
 
+    /**
+     * Whether the client has left, and sends the message again on its next connection. Asked only after a send: the question
+     * makes that connection wait for this message. Set before the sender owns the message.
+     */
+    BooleanSupplier isWithdrawn;
+
     final boolean isAtMostOnce; // dropped rather than stored twice: QoS 0 without a key to search for
     private final Host host;
     private final long createdNanos;
@@ -144,6 +151,7 @@ final class Outgoing {
     private boolean wasSearchedFor;
     private @Nullable Broker lastBroker;
     private int connectionsEnded; // to the last broker, before the last send
+    private @Nullable Long interruptedNanos; // when the connection of the last send was first found to have ended
     private long copiesFrom; // a log position of the last broker
 
     private long notStoredAt; // no broker had the message at this time of the PauseDetector
@@ -176,6 +184,8 @@ final class Outgoing {
         this.key = deduplication == null ? null : deduplication.key();
         this.mayBeStored = deduplication != null && deduplication.mayBeStored();
         this.permit = deduplication != null ? deduplication.permit() : atMostOnce ? isWanted : ALWAYS;
+        this.isWithdrawn =
+                key != null && permit instanceof PublishStore.Attempt ? () -> !permit.getAsBoolean() : () -> false;
         this.isAtMostOnce = atMostOnce && key == null;
         this.notStoredAt = now;
         this.deadlineNanos = deadlineNanos;
@@ -249,6 +259,7 @@ final class Outgoing {
     /** Adds the keys for readers before a send. */
     void addKeysFor(Broker broker) {
         connectionsEnded = broker.interruptedSends().connectionsEnded();
+        interruptedNanos = null;
         StartPoint since = identity.since();
         if (!broker.equals(lastBroker)) {
             lastBroker = broker;
@@ -412,6 +423,25 @@ final class Outgoing {
             hadTurn = true;
             ignoreTimeSince(createdNanos);
         }
+    }
+
+    /**
+     * Ends the time of a withdrawn message as soon as no send of it can be on its way. The client's next gateway waits for
+     * that, because its search would miss such a send. It need not wait until this gateway reaches the broker again.
+     */
+    void endIfWithdrawn() {
+        if (lastBroker != null && !mayBeOnItsWay(lastBroker.interruptedSends()) && isWithdrawn.getAsBoolean()) {
+            deadlineNanos = host.nanos();
+        }
+    }
+
+    /** A closed connection discards its unsent bytes, and the broker needs a moment to read the others. */
+    private boolean mayBeOnItsWay(InterruptedSends sends) {
+        if (interruptedNanos == null && sends.connectionsEnded() != connectionsEnded) {
+            interruptedNanos = host.nanos();
+        }
+        return isUnanswered()
+                && (interruptedNanos == null || host.nanos() - interruptedNanos < InterruptedSends.READ_NANOS);
     }
 
     /** The time since then does not count towards the deadline. */
