@@ -20,7 +20,9 @@ import java.util.function.UnaryOperator;
 import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
 import org.apache.rocketmq.mqtt.amqp.mapping.AmqpMessage;
 import org.apache.rocketmq.mqtt.amqp.mapping.MessageMapping;
+import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.RouteLookup;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -53,6 +55,11 @@ public final class Exchanges {
     /** The other requests to a queue wait as long as it waits for publishers. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
+    /** How long a message waits for changed exchanges. A gateway without metadata usually loses its sure lease before. */
+    private static final Duration LONGEST_READ = Duration.ofSeconds(30);
+
+    private static final Backoff REREADS = new Backoff(100, 1_000);
+
     private final Tenant tenant;
     private final Host host;
     private final Bookmarks bookmarks;
@@ -65,6 +72,7 @@ public final class Exchanges {
     private final AtomicLong notices = new AtomicLong();
     private final AtomicLong reads = new AtomicLong();
     private final AtomicLong refreshedAt;
+    private final AtomicBoolean hasReadFailed = new AtomicBoolean();
     private final AtomicBoolean hasBegunListing = new AtomicBoolean();
     private final AtomicReference<Copy> copy = new AtomicReference<>(new Copy(new Topology(Map.of()), 0, -1, false));
     private final AtomicReference<CompletionStage<?>> lastChange =
@@ -133,7 +141,8 @@ public final class Exchanges {
                     Copy next = new Copy(topology, read, noticed, isVersioned);
                     copy.updateAndGet(present -> present != null && present.read > read ? present : next);
                     return topology;
-                });
+                })
+                .whenComplete((topology, fault) -> hasReadFailed.set(fault != null));
     }
 
     private CompletionStage<Map<String, Long>> load(String prefix) {
@@ -182,12 +191,20 @@ public final class Exchanges {
         boolean isCurrent = isJustRead || known.notices == notices.get();
         // These two have no alternate exchange, and must work without metadata.
         boolean isFixed = sent.exchange().isEmpty() || sent.exchange().equals(Addresses.TOPIC_EXCHANGE);
-        if (!isFixed && !(isCurrent && known.topology.isOpen(sent.exchange()))) {
+        if (!isFixed && !((isCurrent || isCutOff(known)) && known.topology.isOpen(sent.exchange()))) {
             return null;
         }
         Message message = MessageMapping.toMessage(sent, publisher, nowMillis);
         Routed routed = router.route(tenant, known.topology, isCurrent, sent, message, isMandatory, batch);
         return routed != null ? routed : routeByCopy(sent, publisher, nowMillis, isMandatory, isJustRead);
+    }
+
+    /**
+     * Whether messages follow a copy that may lack a change. A gateway without metadata and lease would not even know of
+     * the change, had its link broken a moment earlier.
+     */
+    private boolean isCutOff(Copy known) {
+        return known.read > 0 && hasReadFailed.get() && !nodes.isLeaseSure();
     }
 
     /** Checks no rights. Fails with an {@link IllegalArgumentException} if a key or a property is not valid. */
@@ -196,9 +213,24 @@ public final class Exchanges {
             Routed known = routeNow(sent, publisher, nowMillis, isMandatory);
             return known != null
                     ? CompletableFuture.completedStage(known)
-                    : latest().thenApply(read -> Objects.requireNonNullElse(
-                            routeByCopy(sent, publisher, nowMillis, isMandatory, true),
-                            new Routed(null, List.of(), false, List.of())));
+                    : new Retry(REREADS, (millis, task) -> {
+                                Future<?> unused = host.after(Duration.ofMillis(millis), task);
+                            })
+                            .until(host.nanos() + LONGEST_READ.toNanos(), host::nanos)
+                            .asLongAs(() ->
+                                    Objects.requireNonNull(copy.get()).topology.isOpen(sent.exchange()))
+                            .run(failures -> routeAfterRead(sent, publisher, nowMillis, isMandatory));
+        });
+    }
+
+    private CompletionStage<Routed> routeAfterRead(
+            AmqpMessage sent, ClientId publisher, long nowMillis, boolean isMandatory) {
+        return latest().handle((read, fault) -> {
+            Routed routed = routeByCopy(sent, publisher, nowMillis, isMandatory, fault == null);
+            if (routed == null && fault != null) {
+                throw GatewayException.of(fault);
+            }
+            return Objects.requireNonNullElse(routed, new Routed(null, List.of(), false, List.of()));
         });
     }
 
