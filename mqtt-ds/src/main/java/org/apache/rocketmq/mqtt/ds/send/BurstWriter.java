@@ -264,7 +264,8 @@ final class BurstWriter {
         }
         GatewayException fault =
                 new GatewayException(Category.RETRY, broker + " has not added the message to its light queues");
-        boolean comesAgain = reference.unindexedAt != null && broker.answers()
+        boolean comesAgain = reference.unindexedAt != null
+                && broker.answers()
                 && !broker.delivers()
                 && senders.cluster().masters().stream().anyMatch(Broker::delivers);
         for (Unlisted each : messages) {
