@@ -101,7 +101,7 @@ final class FormerDataTest {
         open(home, Map.of("MQTT_AMQP_PORT", "0", "MQTT_COMPATIBLE_WITH", compatibleWith), gateway -> {
             hasDataOfLaterReleases(gateway, home);
             new FormerFleetChecks(gateway, home).run();
-            new FormerFormat5Checks(gateway, home).run();
+            new FormerFormat5Checks(gateway, home).run(compatibleWith.equals("none"));
         });
     }
 

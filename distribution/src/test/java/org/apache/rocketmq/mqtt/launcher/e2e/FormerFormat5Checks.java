@@ -82,13 +82,18 @@ final class FormerFormat5Checks {
                 .state();
     }
 
-    void run() throws IOException {
+    /** @param retiresIds whether sessions may store the fields of format 6 */
+    void run(boolean retiresIds) throws IOException {
         try (PacketClient publisher = new PacketClient(port)) {
             assertThat(publisher.begin("publisher-of-serials", "device", SECRET))
                     .isEqualTo("CONNACK 0");
             continuesBehindKnownEntries(publisher);
             repeatsAnUnrecordedMessageWithItsReservedId();
-            releasesAnUnusedId(publisher);
+            if (retiresIds) {
+                retiresAnUnusedId(publisher);
+            } else {
+                releasesAnUnusedId(publisher);
+            }
         }
         appliesARuleWithAnExpression();
         keepsTheOptionsOfABridge();
@@ -109,6 +114,22 @@ final class FormerFormat5Checks {
             Packet again = session.receive();
             assertThat(again.text()).isEqualTo("PUBLISH qos=2 again serial/used 4");
             assertThat(again.id()).isEqualTo(RESERVED_ID);
+        }
+    }
+
+    private void retiresAnUnusedId(PacketClient publisher) throws IOException {
+        try (PacketClient session = resumed("id-unused")) {
+            for (int number = 1; number <= RESERVED_ID; number++) {
+                publisher.publish("serial/unused", "of another series");
+                Packet message = session.receive();
+                assertThat(message.text()).isEqualTo("PUBLISH qos=2 serial/unused of another series");
+                assertThat(message.id()).isNotEqualTo(RESERVED_ID);
+                session.answer(message);
+                Packet release = session.receive();
+                assertThat(release.text()).isEqualTo("PUBREL");
+                assertThat(release.id()).isEqualTo(message.id());
+                session.answer(release);
+            }
         }
     }
 
