@@ -88,6 +88,7 @@ final class TlsLibraryChoice extends SslClientHelloHandler<TlsHello> {
         }
         ChannelPipeline pipeline = ctx.pipeline();
         if (boringSsl != null && !needsJdk(hello)) {
+            pipeline.get(SmallRecords.class).useBatches();
             pipeline.replace(this, ctx.name(), TlsContext.newHandler(boringSsl, ctx.alloc()));
             return;
         }

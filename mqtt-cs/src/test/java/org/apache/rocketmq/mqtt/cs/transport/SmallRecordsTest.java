@@ -61,6 +61,22 @@ final class SmallRecordsTest {
         assertThat(records(channel, writes)).containsExactly(16 + 8, 5_004, 70_010, 1_020, 204);
     }
 
+    /** Netty would copy a batch with a part on the heap into one buffer, and so into one record. */
+    @Test
+    void aBatchHasADirectPartForEachRecord() {
+        mqtt.pipeline().get(SmallRecords.class).useBatches();
+        for (int i = 0; i < 7; i++) {
+            ByteBuf packet = (i == 5 ? Unpooled.buffer() : Unpooled.directBuffer()).writeBytes(LARGE);
+            ChannelFuture unused = mqtt.pipeline().write(packet, mqtt.voidPromise());
+        }
+        mqtt.flush();
+
+        assertThat(mqtt.outboundMessages())
+                .extracting(each -> ((ByteBuf) each).nioBufferCount())
+                .containsExactly(3, 2, 1, 1);
+        mqtt.finishAndReleaseAll();
+    }
+
     @Test
     void aWriteIsDoneWithItsLastRecord() {
         ChannelFuture written = mqtt.write(Unpooled.wrappedBuffer(joined(LARGE, SMALL)));
