@@ -18,6 +18,7 @@ import javax.net.ssl.HostnameVerifier;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import org.apache.rocketmq.mqtt.common.internal.tls.CertifiedNames;
 import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,18 +90,12 @@ final class BlockingEndpoint implements HttpEndpoint {
                     ((X509Certificate) session.getPeerCertificates()[0]).getSubjectAlternativeNames();
             return names != null
                     && names.stream()
-                            .anyMatch(name -> name.get(0).equals(DNS_NAME) && covers((String) name.get(1), host));
+                            .anyMatch(name ->
+                                    name.get(0).equals(DNS_NAME) && CertifiedNames.covers((String) name.get(1), host));
         } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
             LOG.warn("host={} has no certificate that can be read", host, e);
             return false;
         }
-    }
-
-    /** A wildcard stands for the whole first label, before at least two others (RFC 9525 section 6.3). */
-    static boolean covers(String certified, String host) {
-        int dot = host.indexOf('.');
-        return certified.equalsIgnoreCase(host)
-                || (dot != host.lastIndexOf('.') && certified.equalsIgnoreCase("*" + host.substring(dot)));
     }
 
     @Override

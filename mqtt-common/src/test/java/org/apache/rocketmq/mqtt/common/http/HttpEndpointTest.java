@@ -20,6 +20,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.tls.CertifiedNames;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -117,12 +118,11 @@ final class HttpEndpointTest {
 
     @Test
     void comparesTheNamesOfCertificates() {
-        assertThat(BlockingEndpoint.covers("A_b", "a_B")).isTrue();
-        assertThat(BlockingEndpoint.covers("*.example.org", "a_b.example.org")).isTrue();
-        assertThat(BlockingEndpoint.covers("a-b", "a_b")).isFalse();
-        assertThat(BlockingEndpoint.covers("*", "a_b")).isFalse();
-        assertThat(BlockingEndpoint.covers("*.org", "a_b.org")).isFalse();
-        assertThat(BlockingEndpoint.covers("*.example.org", "a_b.c.example.org"))
-                .isFalse();
+        assertThat(CertifiedNames.covers("A_b", "a_B")).isTrue();
+        assertThat(CertifiedNames.covers("*.example.org", "a_b.example.org")).isTrue();
+        assertThat(CertifiedNames.covers("a-b", "a_b")).isFalse();
+        assertThat(CertifiedNames.covers("*", "a_b")).isFalse();
+        assertThat(CertifiedNames.covers("*.org", "a_b.org")).isFalse();
+        assertThat(CertifiedNames.covers("*.example.org", "a_b.c.example.org")).isFalse();
     }
 }

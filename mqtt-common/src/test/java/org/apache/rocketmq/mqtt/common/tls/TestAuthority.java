@@ -95,6 +95,14 @@ public final class TestAuthority {
                 .write(folder, subject);
     }
 
+    /** Issues a certificate for a server, with one DNS name or with only its common name. */
+    public TestIdentity serverNamed(String commonName, @Nullable String host) {
+        Instant until = Instant.now().plus(LIFE);
+        return host == null
+                ? sign(commonName, until, usage(SERVER))
+                : sign(commonName, until, names(dns(host)), usage(SERVER));
+    }
+
     /** Issues a certificate for a server on this host. */
     public TestIdentity server(String name) {
         return server(name, Instant.now().plus(LIFE));

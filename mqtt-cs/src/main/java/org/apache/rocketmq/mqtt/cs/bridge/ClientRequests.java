@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.bridge.ServerPacket.Reason;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the requests of one socket within the limits of the server, and matches the answers. The caller limits the
@@ -39,20 +39,27 @@ final class ClientRequests {
     private final ClientPackets packets;
     private final ServerLimits limits;
     private final InstantSource clock;
+    private final Runnable onFirstMessage;
     private final Deque<Publication> unsent = new ArrayDeque<>();
 
     /** By packet ID, oldest first. */
-    private final Map<Integer, Publication> inFlight = new LinkedHashMap<>();
+    private final Map<Integer, Open<Publication>> inFlight = new LinkedHashMap<>();
 
-    private final Map<Integer, CompletableFuture<Reason>> filters = new HashMap<>();
+    private final Map<Integer, Open<CompletableFuture<Reason>>> filters = new HashMap<>();
 
     /** For each unanswered PINGREQ, the retained messages of QoS 0 that the server has read when it answers. */
-    private final Deque<List<Publication>> pings = new ArrayDeque<>();
+    private final Deque<Open<List<Publication>>> pings = new ArrayDeque<>();
+
+    private final LostAnswers answers = new LostAnswers();
 
     private List<Publication> beforeNextPing = new ArrayList<>();
     private int lastId;
+    private boolean hasPublished;
     private boolean isDue;
     private boolean isStopped;
+
+    /** @param number see {@link LostAnswers#sent} */
+    private record Open<T>(long number, T request) {}
 
     private record Publication(Message message, CompletableFuture<Optional<String>> refusal) {
         void accept() {
@@ -69,11 +76,14 @@ final class ClientRequests {
         }
     }
 
-    ClientRequests(Channel channel, ClientPackets packets, ServerLimits limits, InstantSource clock) {
+    /** @param onFirstMessage called when the first message begins to leave, and again when it has left */
+    ClientRequests(
+            Channel channel, ClientPackets packets, ServerLimits limits, InstantSource clock, Runnable onFirstMessage) {
         this.channel = channel;
         this.packets = packets;
         this.limits = limits;
         this.clock = clock;
+        this.onFirstMessage = onFirstMessage;
     }
 
     /** One request for each filter, because some servers close the connection if it has many. */
@@ -100,7 +110,7 @@ final class ClientRequests {
     private CompletableFuture<Reason> request(IntFunction<ByteBuf> packet) {
         CompletableFuture<Reason> answer = new CompletableFuture<>();
         int id = nextId();
-        filters.put(id, answer);
+        filters.put(id, new Open<>(answers.sent(), answer));
         channel.writeAndFlush(packet.apply(id));
         return answer;
     }
@@ -143,6 +153,10 @@ final class ClientRequests {
 
     private void write(Publication next, int id) {
         Message message = next.message;
+        if (message.properties().isExpired(clock.millis())) { // [MQTT5-3.3.2-5]
+            next.refusal.completeExceptionally(new GatewayException(Category.UNWANTED, "the message has expired"));
+            return;
+        }
         ByteBuf packet = packets.publish(id, message, message.retain() && limits.retains(), clock.millis());
         if (packet.readableBytes() > limits.maxPacketSize()) { // [MQTT5-3.2.2-15]
             next.refusal.complete(Optional.of("packet of " + packet.readableBytes() + " bytes (expected: at most "
@@ -151,8 +165,17 @@ final class ClientRequests {
             return;
         }
         ChannelFuture written = channel.write(packet);
+        if (!hasPublished) {
+            hasPublished = true;
+            onFirstMessage.run();
+            written.addListener(done -> {
+                if (done.isSuccess()) {
+                    onFirstMessage.run();
+                }
+            });
+        }
         if (id != 0) {
-            inFlight.put(id, next);
+            inFlight.put(id, new Open<>(answers.sent(), next));
         } else if (message.retain()) {
             // At once, or a later write at the server would come before the answer, and count as the earlier one.
             beforeNextPing.add(next);
@@ -174,7 +197,7 @@ final class ClientRequests {
     }
 
     private void writePing() {
-        pings.add(beforeNextPing);
+        pings.add(new Open<>(answers.sent(), beforeNextPing));
         beforeNextPing = new ArrayList<>();
         channel.write(ClientPackets.ping());
     }
@@ -182,10 +205,10 @@ final class ClientRequests {
     /** Returns false if the packet is no answer. */
     boolean answered(ServerPacket packet) {
         if (packet instanceof ServerPacket.Ack ack) {
-            Optional.ofNullable(inFlight.remove(ack.id())).ifPresent(message -> message.answer(ack.reason()));
-            Optional.ofNullable(filters.remove(ack.id())).ifPresent(filter -> filter.complete(ack.reason()));
+            close(inFlight.remove(ack.id())).ifPresent(message -> message.answer(ack.reason()));
+            close(filters.remove(ack.id())).ifPresent(filter -> filter.complete(ack.reason()));
         } else if (packet instanceof ServerPacket.Pong) {
-            Objects.requireNonNullElse(pings.poll(), List.<Publication>of()).forEach(Publication::accept);
+            close(pings.poll()).ifPresent(read -> read.forEach(Publication::accept));
         } else {
             return false;
         }
@@ -193,8 +216,28 @@ final class ClientRequests {
         return true;
     }
 
+    private <T> Optional<T> close(@Nullable Open<T> answered) {
+        if (answered == null) {
+            return Optional.empty();
+        }
+        answers.answered(answered.number);
+        return Optional.of(answered.request);
+    }
+
+    /**
+     * Whether an answer will not come. Its place in the window would stay taken, and only a new connection may repeat the
+     * request [MQTT5-4.4.0-1]. To be called every {@link LostAnswers#CHECK_SECONDS}.
+     */
+    boolean hasLostAnswer() {
+        LostAnswers.Verdict verdict = answers.check();
+        if (verdict == LostAnswers.Verdict.UNCLEAR) {
+            ping();
+        }
+        return verdict == LostAnswers.Verdict.OVERDUE;
+    }
+
     void refuseAll(Reason reason) {
-        inFlight.values().forEach(each -> each.answer(reason));
+        inFlight.values().forEach(each -> each.request.answer(reason));
     }
 
     void withdrawUnsent() {
@@ -206,8 +249,8 @@ final class ClientRequests {
     /** The bytes that the server may have to read for its next answer. */
     long oldestBytes() {
         return Stream.concat(
-                        inFlight.values().stream().limit(1),
-                        pings.stream().limit(1).flatMap(List::stream))
+                        inFlight.values().stream().limit(1).map(Open::request),
+                        pings.stream().limit(1).flatMap(ping -> ping.request.stream()))
                 .mapToLong(each -> each.message.payload().size())
                 .sum();
     }

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPromise;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -76,6 +77,13 @@ final class LinkWatch extends ChannelDuplexHandler {
         return context != null
                 && context.channel().config().isAutoRead()
                 && nanos.getAsLong() - movedAt > seconds * SECOND;
+    }
+
+    /** The system would go on sending the unsent bytes for minutes, after their messages have expired or were sent again. */
+    void discardUnsentAtClose() {
+        if (context != null && context.channel().isOpen()) {
+            context.channel().config().setOption(ChannelOption.SO_LINGER, 0);
+        }
     }
 
     /** Without the farewell of TLS, which a dead link does not take. */

@@ -194,6 +194,9 @@ final class OutboundMessages {
                     if (inFlight.remove(next)) {
                         if (fault == null) {
                             answered(next, refusal);
+                        } else if (GatewayException.of(fault).category() == GatewayException.Category.UNWANTED) {
+                            drop(next, services.counters().expired());
+                            proceed();
                         } else {
                             postpone(next, GatewayException.plainText(fault));
                         }

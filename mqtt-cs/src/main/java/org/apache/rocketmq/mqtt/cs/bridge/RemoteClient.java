@@ -91,7 +91,8 @@ public interface RemoteClient {
          * Sends a message after the earlier ones. One of QoS 0 counts as accepted when it is written, or if it is
          * retained, when the server has answered a later packet.
          *
-         * @return why the server refuses the message; empty if it has accepted it. Fails if the server may accept it later
+         * @return why the server refuses the message; empty if it has accepted it. Fails with RETRY if the server may
+         *     accept it later, and with UNWANTED if it has expired before it could leave
          */
         CompletionStage<Optional<String>> publish(Message message);
 

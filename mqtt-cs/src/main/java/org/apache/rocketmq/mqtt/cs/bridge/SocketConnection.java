@@ -5,13 +5,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.security.GeneralSecurityException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,6 +42,9 @@ final class SocketConnection implements RemoteClient.Connection {
     private static final int PORT = 1883;
     private static final int TLS_PORT = 8883;
     private static final int CONNECT_SECONDS = 10;
+    /** For an address that is not the last one of its name. */
+    private static final int EARLY_CONNECT_MILLIS = 4_000;
+
     private static final long AT_ONCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** Netty's native transport begins its texts so. */
@@ -54,6 +57,9 @@ final class SocketConnection implements RemoteClient.Connection {
     private final RemoteClient.Listener listener;
     private final EventLoop loop;
     private final AtomicLong receivedBytes = new AtomicLong();
+
+    /** The addresses of the server's name that have not failed. The first one is in use. */
+    private final Deque<InetAddress> addresses = new ArrayDeque<>();
 
     private @Nullable Attempt attempt;
     private volatile RemoteClient.Terms terms = RemoteClient.Terms.FULL;
@@ -85,7 +91,14 @@ final class SocketConnection implements RemoteClient.Connection {
         private @Nullable String failure;
         private boolean blamesMessage;
         private boolean mayLackVersion;
-        private long connectedAt;
+        private boolean hasSocket;
+        private boolean isReset;
+        private long askedAt;
+
+        /** A server that closes the connection before this time has probably refused a message. */
+        private long blamesUntil;
+
+        private long roundTripNanos;
 
         Attempt(Dialect dialect, boolean isClean) {
             this.packets = new ClientPackets(dialect);
@@ -98,19 +111,30 @@ final class SocketConnection implements RemoteClient.Connection {
             channel.closeFuture().addListener(closed -> loop.execute(this::ended)); // after the report of the cause
             try {
                 connect();
-            } catch (IOException | RuntimeException | LinkageError e) { // the loop would only log it
+            } catch (IOException
+                    | GeneralSecurityException
+                    | RuntimeException
+                    | LinkageError e) { // the loop would only log it
                 fail(e);
             }
         }
 
-        private void connect() throws IOException {
+        private void connect() throws IOException, GeneralSecurityException {
             boolean hasTls = url.getScheme().equals("mqtts");
             String name = Objects.requireNonNull(Urls.hostOf(url)).replaceAll("[\\[\\]]", "");
             int port = Urls.portOf(url) >= 0 ? Urls.portOf(url) : hasTls ? TLS_PORT : PORT;
-            InetSocketAddress address = new InetSocketAddress(InetAddress.getByName(name), port);
+            if (addresses.isEmpty()) {
+                addresses.addAll(List.of(InetAddress.getAllByName(name)));
+            }
+            InetSocketAddress address = new InetSocketAddress(addresses.element(), port);
+            if (addresses.size() > 1) {
+                channel.config().setConnectTimeoutMillis(EARLY_CONNECT_MILLIS);
+            }
             channel.pipeline().addLast(link);
             if (hasTls) {
-                channel.pipeline().addLast(tls().newHandler(channel.alloc(), name, port));
+                channel.pipeline()
+                        .addLast(ServerTrust.contextFor(name, bridge.credentials())
+                                .newHandler(channel.alloc(), name, port));
             }
             channel.pipeline()
                     .addLast(new ServerPacketDecoder(client.host, packets.dialect(), client.maxPacketSize), this);
@@ -130,22 +154,11 @@ final class SocketConnection implements RemoteClient.Connection {
                     TimeUnit.SECONDS);
         }
 
-        private SslContext tls() throws SSLException {
-            Bridge.Credentials own = bridge.credentials();
-            SslContextBuilder tls =
-                    SslContextBuilder.forClient().sslProvider(SslProvider.JDK).endpointIdentificationAlgorithm("HTTPS");
-            if (!own.trusted().isEmpty()) {
-                tls.trustManager(own.trustedCertificates());
-            }
-            if (!own.certificate().isEmpty()) {
-                tls.keyManager(own.privateKey(), own.chain());
-            }
-            return tls.build();
-        }
-
         /** Each bridge asks for a stored session. If the server loses it, it may have lost retained messages too. */
         @Override
         public void channelActive(ChannelHandlerContext context) {
+            hasSocket = true;
+            askedAt = client.host.nanos();
             client.network.limitUnsent(channel, LinkWatch.PIECE_BYTES);
             mayLackVersion = !client.hadMqtt5(url);
             channel.writeAndFlush(packets.connect(bridge, isClean ? 0 : ServerLimits.SESSION_EXPIRY.toSeconds()));
@@ -181,12 +194,15 @@ final class SocketConnection implements RemoteClient.Connection {
                 client.hasMqtt5(url);
             }
             ServerLimits limits = new ServerLimits(packets.dialect(), answer.properties());
-            ClientRequests open = new ClientRequests(channel, packets, limits, client.host);
+            ClientRequests open = new ClientRequests(channel, packets, limits, client.host, this::blameEndSoon);
             requests = open;
-            connectedAt = client.host.nanos();
+            roundTripNanos = client.host.nanos() - askedAt;
+            blameEndSoon();
             terms = limits.terms(bridge);
             loop.scheduleAtFixedRate(
                     () -> keepAlive(open), limits.pingSeconds(), limits.pingSeconds(), TimeUnit.SECONDS);
+            loop.scheduleWithFixedDelay(
+                    () -> checkAnswers(open), LostAnswers.CHECK_SECONDS, LostAnswers.CHECK_SECONDS, TimeUnit.SECONDS);
             if (isClosing) {
                 disconnect();
             } else {
@@ -194,9 +210,26 @@ final class SocketConnection implements RemoteClient.Connection {
             }
         }
 
+        private void blameEndSoon() {
+            blamesUntil = client.host.nanos() + roundTripNanos + AT_ONCE_NANOS;
+        }
+
+        /** While the bridge does not read, the answer may wait in its own socket. */
+        private void checkAnswers(ClientRequests open) {
+            if (!isClosing && channel.isActive() && channel.config().isAutoRead() && open.hasLostAnswer()) {
+                fail(
+                        "an acknowledgement of the server is overdue; mosquitto drops some while max_queued_messages packets wait");
+            }
+        }
+
+        private void abort(String reason) {
+            link.discardUnsentAtClose();
+            fail(reason);
+        }
+
         private void keepAlive(ClientRequests open) {
             if (link.isDead(open.oldestBytes())) {
-                fail("the link is silent");
+                abort("the link is silent");
             } else if (!isClosing) {
                 open.ping();
             }
@@ -224,7 +257,7 @@ final class SocketConnection implements RemoteClient.Connection {
                 requests.stop();
                 acks.stop();
                 channel.writeAndFlush(packets.disconnect(endsSession));
-                loop.schedule(() -> fail("the bridge has closed its connection"), 3, TimeUnit.SECONDS);
+                loop.schedule(() -> abort("the bridge has closed its connection"), 3, TimeUnit.SECONDS);
             }
         }
 
@@ -243,6 +276,7 @@ final class SocketConnection implements RemoteClient.Connection {
         private void fail(Throwable fault) {
             boolean isOfTls = Stages.causesOf(fault).anyMatch(SSLException.class::isInstance);
             mayLackVersion &= !isOfTls;
+            isReset |= failure == null && !isOfTls && fault instanceof IOException;
             fail((isOfTls ? "TLS: " : "")
                     + LogText.of(SYSTEM_CALL
                             .matcher(GatewayException.plainText(fault))
@@ -257,7 +291,10 @@ final class SocketConnection implements RemoteClient.Connection {
 
         private void ended() {
             Dialect dialect = packets.dialect();
-            if (requests == null && mayLackVersion && dialect != Dialect.V3_1_1) {
+            if (!hasSocket && addresses.size() > 1 && !isClosing) {
+                addresses.remove();
+                new Attempt(dialect, isClean).start();
+            } else if (requests == null && mayLackVersion && dialect != Dialect.V3_1_1) {
                 // With the bit for bridges, new messages would look like retained ones.
                 new Attempt(dialect.isMqtt5() && !isClean ? Dialect.V3_1_1_BRIDGE : Dialect.V3_1_1, isClean).start();
             } else if (requests != null && endsSession && !dialect.isMqtt5() && !isClean) {
@@ -266,11 +303,13 @@ final class SocketConnection implements RemoteClient.Connection {
                 loop.parent().shutdownGracefully(0, 0, TimeUnit.SECONDS);
                 String closed = "the server has closed the connection"
                         + (requests == null ? " without an answer (expected: MQTT, and mqtts:// for TLS)" : "");
-                // MQTT 3.1.1 refuses a message by closing the connection, and the next one begins with that message.
+                // MQTT 3.1.1 refuses a message by closing the connection, and so does mosquitto if it finds a packet of
+                // MQTT 5.0
+                // malformed. The next connection begins with that message.
                 blamesMessage |= requests != null
-                        && !dialect.isMqtt5()
+                        && (failure == null || isReset)
                         && !isClosing
-                        && client.host.nanos() - connectedAt < AT_ONCE_NANOS;
+                        && client.host.nanos() - blamesUntil < 0;
                 listener.ended(Objects.requireNonNullElse(failure, closed), blamesMessage);
             }
         }
