@@ -85,6 +85,13 @@ final class JudgeTest {
     }
 
     @Test
+    void aWaitThatEndsBeforeTheFaultIsNotJudgedButARepeatIs() {
+        assertKept(sickLeader().message(FOLLOWER, OTHER, 2, -30, -1, -1));
+        assertBroken(sickLeader().message(FOLLOWER, OTHER, 2, -2, 14, 14), Promise.HEALTHY_DEVICES, "1 messages");
+        assertBroken(sickLeader().message(FOLLOWER, OTHER, 2, -30, -29, -29, -1), Promise.MESSAGES, "twice");
+    }
+
+    @Test
     void aMessageAlsoWaitsUntilItsAcknowledgement() {
         assertBroken(sickLeader().message(FOLLOWER, OTHER, 2, 1, 17, 1.1), Promise.HEALTHY_DEVICES, "1 messages");
     }
