@@ -40,14 +40,13 @@ final class OffersTest {
     @Test
     void quietPublishersShareRequestsWhileTheirSubscribersDoNotWait() {
         int devices = 250;
+        keys.put("maxConn", "1000");
         for (int i = 0; i < devices; i++) {
             Profile device = client("d" + i, 0);
-            at(4_000 + i, new Action.Subscribe(device, "a/x/" + i, 1, List.of()));
-            for (int round = 0; round < 6; round++) { // to one that has just published, so that no message is an answer
-
-                at(
-                        8_000 + round * 300 + i,
-                        new Action.Publish(device, Content.of("a/x/" + (i + devices - 1) % devices, 1)));
+            // another client, because a message to a publisher waits for its PUBACK
+            at(4_000 + i, new Action.Subscribe(client("s" + i, 0), "a/x/" + i, 1, List.of()));
+            for (int round = 0; round < 6; round++) {
+                at(8_000 + round * 300 + i, new Action.Publish(device, Content.of("a/x/" + i, 1)));
             }
         }
 
