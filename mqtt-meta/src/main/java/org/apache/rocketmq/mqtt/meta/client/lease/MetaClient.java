@@ -196,7 +196,7 @@ public final class MetaClient implements AutoCloseable {
                                 : queue.size() + " commands, " + (queuedBytes + queuedMessageBytes)
                                         + " bytes wait for the metadata"));
             }
-            if (pending.isOfLease()) {
+            if (pending.isOfLease() && !wouldOvertakeLeave(pending)) {
                 queue.addFirst(pending); // a high load must not delay the lease of the node
             } else {
                 queue.addLast(pending);
@@ -209,6 +209,12 @@ public final class MetaClient implements AutoCloseable {
             onThread(this::next);
         }
         return pending.outcome();
+    }
+
+    /** A node that joins before its last run has left keeps the wills of that run, which the leave passes to other nodes. */
+    private boolean wouldOvertakeLeave(PendingCommand pending) {
+        return pending.kind() != Command.RenewNode.class
+                && queue.stream().anyMatch(each -> each.kind() == Command.LeaveNode.class);
     }
 
     private static boolean isLargeMessage(Class<? extends Command> kind, int weight) {

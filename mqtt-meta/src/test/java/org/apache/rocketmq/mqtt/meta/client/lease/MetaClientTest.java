@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -70,6 +72,25 @@ final class MetaClientTest {
         assertThat(log.entries).extracting(Entry::sequence).containsExactly(1L, 2L);
         assertThat(meters.count("mqtt_meta_entries")).isEqualTo(2);
         assertThat(meters.count("mqtt_meta_commands", "kind", "SaveOfDuty")).isEqualTo(201);
+    }
+
+    @Test
+    void aJoinOvertakesOtherCommandsButNotTheEndOfTheLastRun() {
+        Command leave = new Command.LeaveNode("a", 1);
+        Command first = new Command.JoinNode("a", 1, "a:1", "", Set.of());
+        Command second = new Command.JoinNode("a", 2, "a:1", "", Set.of());
+        CompletionStage<Outcome> inTransit = client.send(bookmark(0));
+        log.awaitEntries(1);
+        List<CompletionStage<Outcome>> waiting =
+                Stream.of(bookmark(1), first, leave, second).map(client::send).toList();
+
+        log.answer(0);
+        log.awaitEntries(2);
+        log.answer(1);
+
+        done(inTransit);
+        waiting.forEach(MetaClientTest::done);
+        assertThat(log.entries.get(1).commands()).containsExactly(first, bookmark(1), leave, second);
     }
 
     /** The claim of a connection that has ended would close the client's next one, or delete its session. */
