@@ -154,7 +154,8 @@ public final class UnwrittenChanges {
         return answered == null ? knownBefore(later) : answered.thenCompose(all -> knownBefore(later));
     }
 
-    private CompletionStage<LastChanges> knownBefore(Claim later) {
+    /** The same without the claims that are only requested. Without the metadata, their answers would keep the client waiting. */
+    public CompletionStage<LastChanges> knownBefore(Claim later) {
         Map.Entry<Claim, Last> last = entryBefore(later);
         return last == null
                 ? CompletableFuture.completedStage(LastChanges.NONE)

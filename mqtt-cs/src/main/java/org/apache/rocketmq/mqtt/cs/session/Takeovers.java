@@ -132,7 +132,7 @@ public final class Takeovers implements RouteListener {
         Claim claim = endsAll ? new Claim(asked.client(), Long.MAX_VALUE) : asked;
         CompletionStage<Void> closed =
                 registry.afterArrival(claim.client()).thenCompose(arrived -> registry.disconnectOlder(claim, node));
-        CompletionStage<LastChanges> kept = unwritten.before(claim);
+        CompletionStage<LastChanges> kept = endsAll ? unwritten.knownBefore(claim) : unwritten.before(claim);
         return isHeldUp(closed, asked)
                 .thenCompose(isHeld -> isHeld
                         ? CompletableFuture.completedStage(true)
