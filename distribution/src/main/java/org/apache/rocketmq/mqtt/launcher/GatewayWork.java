@@ -55,6 +55,7 @@ record GatewayWork(GatewayState stage, Metadata metadata) implements StepBack.Wo
 
     @Override
     public void admitClients() {
+        metadata.setEmptyRun(false);
         stage.drainByItself(false);
     }
 
@@ -65,6 +66,7 @@ record GatewayWork(GatewayState stage, Metadata metadata) implements StepBack.Wo
 
     @Override
     public void startNewRun() {
+        metadata.setEmptyRun(stage.drainsByItself());
         metadata.startNewRun();
     }
 }

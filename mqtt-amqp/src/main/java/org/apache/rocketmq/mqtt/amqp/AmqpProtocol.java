@@ -40,6 +40,7 @@ public final class AmqpProtocol implements Protocol {
                 new AmqpMeters(ports.meters()),
                 settings.consumerTimeout(),
                 settings.version());
+        ports.sessions().onLoss(services.exchanges()::leaseLost);
         this.forQueues = new DeadLetterRouting(services.exchanges(), host);
     }
 

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.internal.port.RouteLookup;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -252,8 +253,20 @@ public final class Exchanges {
         return over.whenComplete((done, fault) -> timer.cancel(false));
     }
 
+    /** A gateway that has stepped back has only messages of closed connections. */
+    void abandonIfEmpty() {
+        if (LeaseRenewals.of(nodes).isEmptyRun()) {
+            sends.abandon();
+        }
+    }
+
     CompletionStage<Payload> finishSends() {
-        return latest().thenCompose(read -> sends.finished()).thenApply(done -> Payload.EMPTY);
+        return latest().thenCompose(read -> {
+                    CompletionStage<Void> finished = sends.finished();
+                    abandonIfEmpty();
+                    return finished;
+                })
+                .thenApply(done -> Payload.EMPTY);
     }
 
     /** Whether a pending topology can differ from what queues follow. To be asked after {@link #announce}. */

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.topology;
 
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -10,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * exchange with an alternate. Any thread.
  */
 final class RoutedSends {
+    private final Set<Batch> awaited = ConcurrentHashMap.newKeySet();
     private volatile Batch current = new Batch();
 
     /** Completes with all earlier batches. Guarded by this. */
@@ -39,6 +43,12 @@ final class RoutedSends {
         return current;
     }
 
+    /** Ends all waits, because no earlier message gets a confirm. A gateway without its broker would give them up only one by one. */
+    void abandon() {
+        CompletionStage<Void> unused = finished();
+        List.copyOf(awaited).forEach(batch -> batch.finished.complete(null));
+    }
+
     /** Completes when all messages that were routed before this call are stored or given up. */
     CompletionStage<Void> finished() {
         Batch closed;
@@ -48,7 +58,9 @@ final class RoutedSends {
             current = new Batch();
             all = earlier.thenCompose(done -> closed.finished);
             earlier = all;
+            awaited.add(closed);
         }
+        CompletionStage<Void> unused = closed.finished.thenRun(() -> awaited.remove(closed));
         closed.remove();
         return all;
     }

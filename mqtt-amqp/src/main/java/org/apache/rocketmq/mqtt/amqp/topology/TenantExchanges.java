@@ -62,6 +62,11 @@ public final class TenantExchanges {
         return added;
     }
 
+    /** This gateway has lost its lease, and closes all connections. */
+    public void leaseLost() {
+        inUse.values().forEach(Exchanges::abandonIfEmpty);
+    }
+
     private CompletionStage<Payload> finishSends(Tenant tenant) {
         Exchanges exchanges = inUse.get(tenant);
         return exchanges == null ? CompletableFuture.completedStage(Payload.EMPTY) : exchanges.finishSends();

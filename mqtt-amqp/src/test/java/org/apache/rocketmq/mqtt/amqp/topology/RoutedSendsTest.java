@@ -25,6 +25,18 @@ class RoutedSendsTest {
     }
 
     @Test
+    void waitsForNoAbandonedMessage() {
+        assertThat(sends.current().add()).isTrue();
+        CompletionStage<Void> waiting = sends.finished();
+        assertThat(sends.current().add()).isTrue();
+        sends.abandon();
+        assertThat(waiting).isCompleted();
+        assertThat(sends.finished()).isCompleted();
+        assertThat(sends.current().add()).isTrue();
+        assertThat(sends.finished()).isNotDone();
+    }
+
+    @Test
     void refusesAMessageWhoseBindingsWereReadBeforeAFinishedWait() {
         RoutedSends.Batch batch = sends.current();
 

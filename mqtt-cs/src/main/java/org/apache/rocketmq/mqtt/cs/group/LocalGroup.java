@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -138,7 +139,11 @@ public final class LocalGroup implements SharedGroup {
                 .thenAccept(found -> run(() -> {
                     asking = false;
                     boolean isNeeded = !closed && !members.isEmpty();
-                    if (isNeeded && found.holder() == null && (found.isOpen() || mustSearchAgain)) {
+                    // The requests of closed clients must not take back a queue that this gateway has just given up.
+                    boolean mayTake = !found.isOpen()
+                            && !mustSearchAgain
+                            && !LeaseRenewals.of(loop.ports().nodes()).isEmptyRun();
+                    if (isNeeded && found.holder() == null && !mayTake) {
                         searchAfter(GroupAnswer.WAIT_MILLIS);
                         return;
                     }

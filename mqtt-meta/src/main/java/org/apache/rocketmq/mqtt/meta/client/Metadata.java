@@ -482,6 +482,11 @@ public final class Metadata implements AutoCloseable {
         lease.startNewRun();
     }
 
+    /** See {@link MetaNodes#isEmptyRun}. */
+    public void setEmptyRun(boolean isEmpty) {
+        nodes.setEmptyRun(isEmpty);
+    }
+
     public SessionStore sessions() {
         return sessions;
     }

@@ -22,4 +22,9 @@ public interface LeaseRenewals {
     default boolean isLeaseUnchecked() {
         return false;
     }
+
+    /** Whether this node has stepped back, and closed all clients by ending their lease. Their requests may still be running. */
+    default boolean isEmptyRun() {
+        return false;
+    }
 }

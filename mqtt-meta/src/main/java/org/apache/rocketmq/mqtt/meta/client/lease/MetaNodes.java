@@ -22,6 +22,7 @@ public final class MetaNodes implements Nodes, LeaseRenewals {
     private final NodeLease lease;
     private final MetaDuties duties;
     private volatile ClusterState clusterState = ClusterState.UNKNOWN;
+    private volatile boolean isEmptyRun;
 
     // guarded by this
     private final List<Runnable> listeners = new ArrayList<>();
@@ -69,6 +70,15 @@ public final class MetaNodes implements Nodes, LeaseRenewals {
     @Override
     public boolean isLeaseUnchecked() {
         return lease.isUnchecked();
+    }
+
+    @Override
+    public boolean isEmptyRun() {
+        return isEmptyRun;
+    }
+
+    public void setEmptyRun(boolean isEmpty) {
+        isEmptyRun = isEmpty;
     }
 
     @Override
