@@ -88,8 +88,15 @@ record Causes(History history, Limits limits, Disturbances faults) {
     Optional<Excuse> boundaryUnknown(long from, long to) {
         return Excuse.BOUNDARY_UNKNOWN.when(faults.during(ANY, from, to, BOUNDARY_CHOSEN)
                 .anyMatch(choice -> faults.during(
-                                ANY, choice.from(), choice.to(), GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT)
-                        .filter(fault -> fault.to() >= choice.from())
+                                ANY,
+                                choice.from(),
+                                choice.to(),
+                                GATEWAY_CRASHED,
+                                GATEWAY_PAUSED,
+                                META_CUT,
+                                BROKER_FAILED)
+                        .filter(fault -> fault.to() >= choice.from()
+                                && (fault.kind() != BROKER_FAILED || fault.gateway() != ANY))
                         .anyMatch(fault -> fault.from() <= to
                                 && from
                                         <= Math.min(
@@ -149,10 +156,13 @@ record Causes(History history, Limits limits, Disturbances faults) {
                 .findFirst();
     }
 
-    /** Whether the metadata has ended the lease of a connection's gateway, which had not joined again before a time. */
+    /** Whether a fault has ended the lease of a connection's gateway, which had not joined again before a time. */
     boolean hasLostLease(Connection connection, long from, long to) {
         return history.leaseEnds.stream()
                 .filter(end -> end.ended() <= to && history.joinedAfter(end) + SECOND >= from)
+                .filter(end -> faults.hitLease(History.indexOf(end.node()), end.renewed(), end.ended())
+                        || clocks(end.renewed(), end.ended()).isPresent()
+                        || faults.hit(History.indexOf(end.node()), end.renewed(), end.ended(), GATEWAY_STOPPED))
                 .map(end -> History.indexOf(end.node()))
                 .anyMatch(gateway -> gateway == connection.gateway
                         || (connection.gateway == ANY

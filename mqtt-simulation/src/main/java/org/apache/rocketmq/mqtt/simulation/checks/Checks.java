@@ -42,6 +42,7 @@ public final class Checks {
         new SubscriptionCheck(history, excuses, verdict).run();
         new RetainedCheck(history, excuses, verdict).run();
         new GroupCheck(history, excuses, verdict).run();
+        new ProgressCheck(history, excuses, verdict).run();
         new WillCheck(history, excuses, verdict).run();
         new ReceiptCheck(history, excuses, verdict).run();
         return verdict;

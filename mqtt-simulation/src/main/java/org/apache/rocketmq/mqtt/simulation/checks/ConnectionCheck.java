@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.checks;
 
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.STEPPED_BACK;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -23,7 +25,10 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.check(
                     "connection-lost",
                     connection.end != Connection.End.LOST,
-                    () -> excuses.connections().lostConnection(connection),
+                    () -> excuses.forLoss(connection)
+                            .connections()
+                            .lostConnection(connection)
+                            .or(() -> excuses.connections().lateConnect(connection)),
                     () -> connection + " ended at " + Times.text(connection.ended) + ": " + connection.reason);
             if (connection.next == null) {
                 verdict.await(
@@ -39,6 +44,30 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
                 session(older, connection);
             }
         }
+        excuses.causes().faults().all().stream()
+                .filter(fault -> fault.kind() == STEPPED_BACK)
+                .forEach(this::movedOnce);
+    }
+
+    /** A link that comes and goes moves clients at most once a minute. A gateway accepts none while it sends them away. */
+    private void movedOnce(Disturbance stepBack) {
+        List<Connection> moved = history.connections.stream()
+                .filter(each -> each.end == Connection.End.LOST
+                        && each.gateway == stepBack.gateway()
+                        && each.accepted != NEVER
+                        && each.ended > stepBack.from()
+                        && each.ended < stepBack.from() + Takeovers.BETWEEN_MOVES
+                        && excuses.connections().isSentAway(each))
+                .toList();
+        long first = moved.stream().mapToLong(each -> each.ended).min().orElse(NEVER);
+        for (Connection connection : moved) {
+            verdict.check(
+                    "moved-again",
+                    connection.accepted < first,
+                    () -> excuses.connections().restarted(connection.gateway, first, connection.ended),
+                    () -> connection + " was sent away at " + Times.text(connection.ended)
+                            + ", although clients had moved at " + Times.text(first));
+        }
     }
 
     private void requests(Connection connection) {
@@ -51,12 +80,13 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
                         Optional::empty,
                         () -> "The " + request + " has no answer");
             }
-            Supplier<Optional<Excuse>> excuse = () -> excuses.connections().noAnswer(request, until);
+            Supplier<Excuses> left = () -> excuses.forWait(request.sent, until, List.of(connection));
+            Supplier<Optional<Excuse>> excuse = () -> left.get().connections().noAnswer(request, until);
             verdict.check("refused", !request.refused, excuse, () -> "The " + request + " was refused");
             verdict.check(
                     "answer-late",
                     until - request.sent <= (request.isPing() ? SECOND : Checks.PROMPT),
-                    () -> excuse.get().or(() -> excuses.delays().behindOtherWriter(request, until)),
+                    () -> excuse.get().or(() -> left.get().delays().behindOtherWriter(request, until)),
                     () -> "The " + request + " waited until " + Times.text(until));
             if (request.packet.equals("PUBLISH")
                     && request.sent > connection.accepted
@@ -64,7 +94,7 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
                 verdict.check(
                         "publish-late",
                         until - request.sent < SECOND + excuses.causes().pauseForBoundary(request.sent, until),
-                        () -> excuses.delays().slow(connection, request.sent, until),
+                        () -> left.get().delays().slow(connection, request.sent, until),
                         () -> "The " + request + " waited until " + Times.text(until) + " in a healthy cluster");
             }
         }
@@ -120,7 +150,9 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
                     !newer.sessionPresent,
                     () -> excuses.connections()
                             .endUnseen(older)
-                            .or(() -> excuses.delays().lateTimer(older.ended, newer.accepted)),
+                            .or(() -> excuses.forWait(older.ended, newer.accepted - lifetime, List.of(older))
+                                    .delays()
+                                    .lateTimer(older.ended, newer.accepted)),
                     () -> newer + " found a session that had expired");
         }
     }

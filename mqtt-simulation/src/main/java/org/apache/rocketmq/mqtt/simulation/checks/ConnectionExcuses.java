@@ -2,10 +2,12 @@
 package org.apache.rocketmq.mqtt.simulation.checks;
 
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.LINK_CUT;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.STEPPED_BACK;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
@@ -110,7 +112,7 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
         long from = connection.heard;
         long to = connection.ended;
         if (connection.accepted == NEVER) {
-            return causes.noService(connection, true, from, to).or(() -> lateConnect(connection));
+            return causes.noService(connection, true, from, to);
         }
         return Excuse.PATH_BROKEN
                 .when(faults.hitPath(connection, from, to))
@@ -118,8 +120,7 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
                         && (connection.gateway != ANY || cannotMove(from, to))))
                 .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(from, to)))
                 .or(() -> Excuse.LEASE_LOST.when(causes.hasLostLease(connection, from, to)))
-                .or(() -> openRequest(connection, to))
-                .or(() -> lateConnect(connection));
+                .or(() -> openRequest(connection, to));
     }
 
     /** A packet that cannot be finished closes its connection in the end. The will and a DISCONNECT wait behind it. */
@@ -128,6 +129,24 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
                 .filter(request -> request.answered == NEVER && !request.isPing())
                 .flatMap(request -> noAnswer(request, to).stream())
                 .findFirst();
+    }
+
+    /** Whether only a step back explains the end of a connection. */
+    boolean isSentAway(Connection connection) {
+        long from = connection.heard;
+        long to = connection.ended;
+        return faults.hit(connection, to, to, STEPPED_BACK)
+                && !faults.hitPath(connection, from, to)
+                && connection.reads(from, to)
+                && !causes.hasLostLease(connection, from, to)
+                && (connection.isToldOfStop || openRequest(connection, to).isEmpty())
+                && lateConnect(connection).isEmpty();
+    }
+
+    /** An operator's drain can come at any time, and a new process does not know when clients have moved. */
+    Optional<Excuse> restarted(int gateway, long from, long to) {
+        return Excuse.PLANNED_STOP.when(faults.during(gateway, from, to, GATEWAY_CRASHED, GATEWAY_STOPPED)
+                .anyMatch(fault -> fault.kind() != STEPPED_BACK));
     }
 
     private boolean cannotMove(long from, long to) {

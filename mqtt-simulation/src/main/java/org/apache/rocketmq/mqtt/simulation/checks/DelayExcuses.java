@@ -93,6 +93,15 @@ record DelayExcuses(Disturbances faults, Causes causes) {
         return causes.noService(connection, true, from, to).or(() -> causes.noWorker(from, to));
     }
 
+    /** For a shared group, a queue, a forward or a bridge, which any gateway may hold. */
+    Optional<Excuse> standstill(List<Connection> members, long from, long to) {
+        return lateTimer(from, to)
+                .or(() -> causes.boundaryUnknown(from, to))
+                .or(() -> Excuse.PEERS_APART.when(faults.hit(ANY, from, to, PEER_CUT)))
+                .or(() ->
+                        Excuse.PATH_BROKEN.when(members.stream().anyMatch(member -> faults.hitPath(member, from, to))));
+    }
+
     /** For work that any gateway may have to do at a time of the wall clock. */
     Optional<Excuse> lateTimer(long from, long to) {
         return causes.clocks(from, to).or(() -> causes.noWorker(from, to));

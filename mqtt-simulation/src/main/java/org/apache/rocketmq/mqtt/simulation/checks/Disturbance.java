@@ -22,6 +22,8 @@ public record Disturbance(Kind kind, int gateway, int other, long from, long to)
         GATEWAY_STOPPED,
         /** Comes with a stop, but not with a drain. */
         GATEWAY_ENDED,
+        /** A gateway has given up its work by itself. For its clients and its work, that is a stop. */
+        STEPPED_BACK,
         /** A gateway gets no timely answers from the metadata. Without a majority or a leader, none does. */
         META_CUT,
         PEER_CUT,
@@ -50,6 +52,16 @@ public record Disturbance(Kind kind, int gateway, int other, long from, long to)
 
     public Disturbance {
         to = Math.min(to, NEVER);
+    }
+
+    boolean isOneOf(Kind... kinds) {
+        for (Kind each : kinds) {
+            if (each == kind
+                    || (kind == Kind.STEPPED_BACK && (each == Kind.GATEWAY_STOPPED || each == Kind.GATEWAY_ENDED))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean involves(int index) {

@@ -15,7 +15,6 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.NAME_S
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
@@ -30,7 +29,7 @@ record Disturbances(List<Disturbance> all) {
                 .filter(fault -> fault.from() <= to
                         && fault.to() + RECOVERY >= from
                         && fault.affects(gateway)
-                        && Arrays.asList(kinds).contains(fault.kind()));
+                        && fault.isOneOf(kinds));
     }
 
     boolean hit(int gateway, long from, long to, Disturbance.Kind... kinds) {

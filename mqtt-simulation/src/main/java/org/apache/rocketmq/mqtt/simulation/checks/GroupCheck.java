@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.simulation.checks;
 
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -25,23 +26,31 @@ record GroupCheck(History history, Excuses excuses, Verdict verdict) {
         return session.subscriptions.stream().anyMatch(subscription -> subscription.type == Subscription.Type.SHARED);
     }
 
-    void run() {
-        history.sessions.stream()
+    /** The members of each group, the earliest first. */
+    static Collection<List<Subscription>> groups(History history) {
+        return history.sessions.stream()
                 .flatMap(session -> session.subscriptions.stream())
                 .filter(subscription -> subscription.type == Subscription.Type.SHARED)
                 .sorted(Comparator.comparingLong(subscription -> subscription.granted))
                 .collect(Collectors.groupingBy(subscription -> subscription.filter, TreeMap::new, Collectors.toList()))
-                .values()
-                .forEach(this::check);
+                .values();
     }
 
-    private void check(List<Subscription> members) {
-        Subscription founder = members.get(0);
-        String subject = switch (founder.session.client.protocol()) {
+    static String subject(Subscription member) {
+        return switch (member.session.client.protocol()) {
             case AMQP -> "queue";
             case HTTP -> "forward";
             case MQTT3, MQTT5 -> "group";
         };
+    }
+
+    void run() {
+        groups(history).forEach(this::check);
+    }
+
+    private void check(List<Subscription> members) {
+        Subscription founder = members.get(0);
+        String subject = subject(founder);
         boolean consumed = members.stream().anyMatch(member -> member.granted != NEVER && member.until() == NEVER);
         Map<String, Delivery> previous = new HashMap<>();
         for (Message message : history.messages) {

@@ -89,9 +89,22 @@ record JobCheck(History history, Excuses excuses, Verdict verdict) {
                     first.at < limit
                             || history.jobConsumers.keySet().stream()
                                     .anyMatch(each -> each.ended > due && each.ended < limit),
-                    () -> excuses.delays().lateTimer(job.sent, limit).or(() -> disturbed(job.sent, limit)),
+                    () -> late(job, limit, first.at),
                     () -> job + " " + first + ", although it was due at " + Times.text(due));
         }
+    }
+
+    private Optional<Excuse> late(Job job, long limit, long arrived) {
+        // A job that a fault has held up may still have to wait in its queue.
+        Excuses left = excuses.forWait(
+                limit,
+                arrived - WAIT,
+                history.jobConsumers.keySet().stream()
+                        .filter(each -> each.ended > job.sent && each.opened < arrived)
+                        .toList());
+        return left.delays()
+                .lateTimer(job.sent, limit)
+                .or(() -> disturbed(left.causes().faults(), job.sent, limit));
     }
 
     /** A queue marks what it delivers again. So two arrivals without the mark show that a dead letter was stored twice. */
@@ -100,7 +113,9 @@ record JobCheck(History history, Excuses excuses, Verdict verdict) {
         verdict.check(
                 "job-repeated",
                 wasReturned,
-                () -> destroyed(job).or(() -> storedTwice(job, second)).or(() -> disturbed(first.at, second.at)),
+                () -> destroyed(job)
+                        .or(() -> storedTwice(job, second))
+                        .or(() -> disturbed(faults(), first.at, second.at)),
                 () -> job + " " + second + ", although it " + first);
         verdict.check(
                 "job-stored-twice",
@@ -122,11 +137,11 @@ record JobCheck(History history, Excuses excuses, Verdict verdict) {
     }
 
     /** Any gateway may hold a queue, and any connection may have had the job. */
-    private Optional<Excuse> disturbed(long from, long to) {
+    private Optional<Excuse> disturbed(Disturbances faults, long from, long to) {
         return Excuse.GATEWAY_AWAY
-                .when(faults().hitCluster(from, to))
+                .when(faults.hitCluster(from, to))
                 .or(() -> Excuse.PATH_BROKEN.when(
-                        history.jobConsumers.keySet().stream().anyMatch(each -> faults().hitPath(each, from, to))));
+                        history.jobConsumers.keySet().stream().anyMatch(each -> faults.hitPath(each, from, to))));
     }
 
     private Disturbances faults() {

@@ -17,6 +17,7 @@ public record Limits(
         Duration commitInterval,
         Duration retryInterval,
         Duration drainWillDelay,
+        int gateways,
         int brokers,
         Set<String> brokerBy,
         int maxInflight,

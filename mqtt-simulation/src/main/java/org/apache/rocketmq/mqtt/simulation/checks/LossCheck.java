@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
@@ -106,7 +107,9 @@ record LossCheck(History history, Excuses excuses, Verdict verdict) {
             Supplier<Optional<Excuse>> loss) {
         long arrived = arrival(message, subscription);
         LongFunction<Optional<Excuse>> delay =
-                from -> excuses.delays().delay(message, subscription, connection, from, from + Checks.PROMPT);
+                from -> excuses.forWait(from, from + Checks.PROMPT, waiting(message, List.of(connection)))
+                        .delays()
+                        .delay(message, subscription, connection, from, from + Checks.PROMPT);
         long postponed = due;
         while (arrived > postponed + Checks.PROMPT
                 && isReceiving(message, subscription, connection, postponed)
@@ -121,6 +124,16 @@ record LossCheck(History history, Excuses excuses, Verdict verdict) {
                 () -> loss.get().or(() -> isOverdue ? Optional.empty() : delay.apply(due)),
                 () -> message + " was due for " + subscription + " at " + Times.text(due) + ", and came at "
                         + Times.text(arrived));
+    }
+
+    /** The connections that have published a message, with those that should get it. */
+    static List<Connection> waiting(Message message, List<Connection> receivers) {
+        return Stream.concat(
+                        message.attempts.stream()
+                                .filter(each -> message.isDirect())
+                                .map(Message.Attempt::connection),
+                        receivers.stream())
+                .toList();
     }
 
     /** Whether a connection could take a message during the whole limit that begins at a time. */

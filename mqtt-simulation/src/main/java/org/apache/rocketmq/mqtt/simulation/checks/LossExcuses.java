@@ -68,9 +68,20 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
 
     /** For an unacknowledged message that reached its gateway. After a takeover, only the next connection may store some. */
     Optional<Excuse> ignored(Message message, Connection connection) {
-        boolean needsClaim = connection.isPersistent() && (message.qos == 2 || (message.qos == 1 && message.retain));
+        boolean needsClaim = connection.isPersistent()
+                && (message.qos == 2
+                        || (message.qos == 1 && (message.retain || followsUnstoredQos2(message, connection))));
         return causes.noService(connection, true, message.sent, message.sent + Checks.PROMPT)
                 .or(() -> Excuse.WITHDRAWN.when(needsClaim && connection.mayBeOvertaken()));
+    }
+
+    private boolean followsUnstoredQos2(Message message, Connection connection) {
+        return causes.history().messages.stream()
+                .anyMatch(earlier -> earlier.qos == 2
+                        && earlier.isDirect()
+                        && earlier.isSentOnlyOn(connection)
+                        && earlier.sent < message.sent
+                        && earlier.stored.isEmpty());
     }
 
     /** No later packet waits for a message of QoS 0 that was refused. Its client does not learn of that. */

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.simulation.checks;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
+import java.util.List;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.History;
@@ -50,7 +51,8 @@ record StoreCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.check(
                     "delayed-late",
                     stored < message.acknowledged + (message.delaySeconds + 2) * SECOND,
-                    () -> excuses.delays()
+                    () -> excuses.forWait(message.due(), stored, List.of())
+                            .delays()
                             .lateTimer(message.due(), stored)
                             .or(() -> excuses.causes().clocks(message.sent, stored)),
                     sentence);

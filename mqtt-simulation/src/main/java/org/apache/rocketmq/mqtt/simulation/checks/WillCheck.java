@@ -5,6 +5,7 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -105,9 +106,12 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
                         stored <= due,
                         () -> excuses.wills()
                                 .lateWill(connection, due)
-                                .flatMap(reason -> excuses.wills().willStillHeld(connection, stored))
+                                .flatMap(reason -> excuses.forWait(due - delay, stored - delay, List.of())
+                                        .wills()
+                                        .willStillHeld(connection, stored))
                                 .or(() -> excuses.wills().behindNotices(connection, due, stored))
-                                .or(() -> excuses.wills().behindTakeover(connection, due, stored)),
+                                .or(() -> excuses.wills().behindTakeover(connection, due, stored))
+                                .or(() -> excuses.wills().behindOtherWriter(connection, will, due)),
                         () -> published.get() + ", so it was due at " + Times.text(due));
             }
         }

@@ -73,6 +73,18 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
                 && faults.hit(next, next.opened, due, PEER_CUT));
     }
 
+    /** A will with RETAIN is a writer of its topic, like the earlier wills of its client. */
+    Optional<Excuse> behindOtherWriter(Connection connection, Message will, long due) {
+        long stored = will.firstStored();
+        return Excuse.AWAITS_OTHER_WRITER.when(will.retain
+                && stored < due + 10 * SECOND
+                && causes.crashOf(connection, due).isEmpty() // then the time limit holds
+                && faults.hit(ANY, due, stored, PEER_CUT)
+                && causes.history().messages.stream()
+                        .anyMatch(other ->
+                                other.retain && other.topic.equals(will.topic) && other.firstStored() < stored));
+    }
+
     /** A fault only postpones the time limit. After it, the cluster must notice the end and wait for the delay. */
     Optional<Excuse> willStillHeld(Connection connection, long stored) {
         long from = stored - connection.client.willDelaySeconds() * SECOND - Checks.PROMPT;

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.simulation.clients.Action.Leave.SessionEnd;
@@ -168,6 +169,52 @@ public final class Scenes {
             case 2 -> group(from, to, address);
             default -> {}
         }
+    }
+
+    /** Each kind of work goes on for as long as a gateway is sick, there and at the others. */
+    public void addForSickHost(long from, long to, int gateway) {
+        String name = "/s" + names++;
+        List<String> topics = List.of("a" + name, "b" + name);
+        for (int address : List.of(gateway, otherThan(gateway), otherThan(gateway))) {
+            add(from - 2_000, new Action.Subscribe(withWill(address), "+" + name, qos(), List.of()));
+        }
+        String jobs = newTopic();
+        String group = pick("$share/s", "$oshare/s") + names + "/" + jobs;
+        Profile founder = client(gateway);
+        add(from - 2_500, new Action.Subscribe(founder, group, 1, List.of()));
+        add(from - 2_000, new Action.Subscribe(client(otherThan(gateway)), group, 1, List.of()));
+        if (oneIn(2)) { // its gateway still holds the group
+            add(from - 1_000, new Action.Unsubscribe(founder, group));
+        }
+        // Forwards, bridges and queues read the last topic.
+        List<String> all = List.of(topics.get(0), topics.get(1), jobs, "a/x/0");
+        Profile healthy = client(otherThan(gateway));
+        Profile sick = client(gateway);
+        repeat(from, to, 5_000, () -> new Action.Send(new Content(all, 1, Option.NONE, 0)));
+        repeat(from, to, 7_000, () -> publish(healthy, all.get(random.nextInt(all.size())), qos()));
+        repeat(from, to, 7_000, () -> publish(sick, all.get(random.nextInt(all.size())), qos()));
+        repeat(from, to, 12_000, () -> {
+            String topic = newTopic();
+            Profile newcomer = withWill(pick(gateway, otherThan(gateway)));
+            return new Action.Subscribe(newcomer, topic, 1, List.of(publish(healthy, topic, qos())));
+        });
+        for (int address : List.of(gateway, otherThan(gateway))) {
+            Profile dying = withWill(address);
+            add(from - 1_000, new Action.Connect(dying));
+            add(
+                    from + random.nextInt(address == gateway ? 3_000 : 30_000),
+                    new Action.Leave(dying, End.CLOSED, 120_000, 0));
+        }
+    }
+
+    private void repeat(long from, long to, int meanPause, Supplier<Action> action) {
+        for (long time = from - 500; time < to; time += random.nextInt(meanPause / 2, meanPause * 3 / 2)) {
+            add(time, action.get());
+        }
+    }
+
+    private Profile withWill(int address) {
+        return new Profile("s" + names++, protocol(), address, oneIn(4) ? 0 : Profile.LASTING, 30, 20, 1, 0);
     }
 
     /** What a fault has left behind must not hinder later clients. */

@@ -26,5 +26,7 @@ public enum Family {
     /** A gateway loses its lease and goes on running, often while its broker is away too. */
     LEASE,
     /** A broker is added or drained, or {@code brokerBy} changes. */
-    LAYOUT
+    LAYOUT,
+    /** One host half works for a minute or longer, and the others must take over. */
+    SICK_HOST
 }

@@ -17,6 +17,7 @@ public sealed interface Fault extends Step
                 NameServerFault,
                 NetworkFault,
                 ServerFault,
+                SickMember,
                 StorageFault,
                 UseUpNames {
     Duration lasts();

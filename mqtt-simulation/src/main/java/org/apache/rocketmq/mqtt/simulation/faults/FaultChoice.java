@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.simulation.faults;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -31,7 +32,7 @@ public final class FaultChoice {
     public List<Family> families() {
         return switch (random.nextInt(10)) {
             case 0 -> List.of();
-            case 1 -> List.of(Family.values());
+            case 1 -> List.of(brief());
             default -> Stream.generate(this::family).limit(random.nextInt(1, 5)).toList();
         };
     }
@@ -43,7 +44,12 @@ public final class FaultChoice {
         if (hasController && random.nextInt(5) == 0) {
             return Family.FAILOVER;
         }
-        return random.nextInt(7) == 0 ? Family.LEASE : oneOf(Family.values());
+        return random.nextInt(7) == 0 ? Family.LEASE : oneOf(brief());
+    }
+
+    /** Further faults would postpone the time at which the others must have taken over from a sick host. */
+    private static Family[] brief() {
+        return EnumSet.complementOf(EnumSet.of(Family.SICK_HOST)).toArray(Family[]::new);
     }
 
     /** The faults begin within the given time. Many begin during the previous one, or while the cluster recovers from it. */
@@ -119,6 +125,7 @@ public final class FaultChoice {
                         oneOf(MemberFault.How.values()),
                         lasts));
             case BROKER -> List.of(new StorageFault(at, master, oneOf(BrokerFault.values()), lasts));
+            case SICK_HOST -> throw new IllegalArgumentException("a sick host is drawn by itself");
             case LAYOUT -> layoutChange(at, master, lasts);
             case FAILOVER -> failover(at, master, lasts);
             case INDEX ->

@@ -128,7 +128,7 @@ public final class FaultLog {
         }
     }
 
-    /** For its clients and its work, it is a stop. Only a fault between this gateway and a broker may cause it. */
+    /**  Only a fault between this gateway and a broker may cause it. */
     private void checkStepBack(int gateway) {
         BooleanSupplier isBack = () -> cluster.gateway(gateway)
                 .server()
@@ -144,12 +144,9 @@ public final class FaultLog {
             world.fail("needless-step-back", cluster.gateway(gateway).machine().name());
         }
         long since = world.nanos() - CHECK.toNanos();
+
         add(
-                new Disturbance(Kind.GATEWAY_ENDED, gateway, Disturbance.ANY, since, since),
-                CHECK,
-                () -> !isBack.getAsBoolean());
-        add(
-                new Disturbance(Kind.GATEWAY_STOPPED, gateway, Disturbance.ANY, since, since),
+                new Disturbance(Kind.STEPPED_BACK, gateway, Disturbance.ANY, since, since),
                 CHECK,
                 () -> !isBack.getAsBoolean() && steppedBack.remove(gateway));
     }

@@ -73,7 +73,7 @@ public record NetworkFault(Duration at, Target from, List<Target> to, How how, D
             case FRONT -> Kind.LINK_CUT;
             case CLIENTS -> Kind.CLIENTS_CUT;
             case MEMBERS, LEADER, FOLLOWER -> Kind.META_CUT;
-            case MASTER -> Kind.BROKER_FAILED;
+            case MASTER, BROKERS -> Kind.BROKER_FAILED;
             case NAME_SERVER -> Kind.NAME_SERVER_FAILED;
         };
     }

@@ -14,6 +14,7 @@ public record Target(Role role, int index) {
     public static final Target MEMBERS = new Target(Role.MEMBERS, 0);
     public static final Target LEADER = new Target(Role.LEADER, 0);
     public static final Target NAME_SERVER = new Target(Role.NAME_SERVER, 0);
+    public static final Target BROKERS = new Target(Role.BROKERS, 0);
 
     public enum Role {
         GATEWAY,
@@ -23,6 +24,7 @@ public record Target(Role role, int index) {
         LEADER,
         FOLLOWER,
         MASTER,
+        BROKERS,
         NAME_SERVER
     }
 
@@ -46,6 +48,10 @@ public record Target(Role role, int index) {
                 List.of(cluster.members()
                         .get((leader + 1 + index) % cluster.members().size()));
             case MASTER -> List.of(broker(cluster).master());
+            case BROKERS ->
+                cluster.rocketMq().brokers().stream()
+                        .flatMap(broker -> broker.machines().stream())
+                        .toList();
             case NAME_SERVER -> List.of(cluster.nameServer());
         };
     }
@@ -70,6 +76,7 @@ public record Target(Role role, int index) {
             case LEADER -> "the leading member";
             case FOLLOWER -> "follower " + index;
             case MASTER -> Cluster.brokerName(index);
+            case BROKERS -> "all brokers";
             case NAME_SERVER -> "the name server";
         };
     }

@@ -78,6 +78,8 @@ public final class Connection {
     public boolean gotDisconnect;
 
     public boolean isToldOfStop;
+    /** When the far end of a forward or bridge first failed or refused a message. The gateway then pauses between attempts. */
+    public long failedAt = NEVER;
 
     Connection(Profile client, int gateway, long opened) {
         this.client = client;

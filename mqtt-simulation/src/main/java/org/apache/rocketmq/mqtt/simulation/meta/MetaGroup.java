@@ -165,6 +165,22 @@ public final class MetaGroup {
         members.get(member).raft.disk.delay = delay;
     }
 
+    /** No flush of a member's log ends within this time. */
+    public void hangDisk(int member, Duration time) {
+        members.get(member).raft.hangDisk(time);
+    }
+
+    /** A member gets no requests of gateways for this time. The other members still reach it. */
+    public void closePort(int member, Duration time) {
+        members.get(member).closedUntil = network.world().nanos() + time.toNanos();
+    }
+
+    /** A member stops leading, and is no candidate for this time. */
+    public void giveWay(int member, Duration time) {
+        RaftServer raft = members.get(member).raft;
+        process(member).loop().execute(() -> raft.giveWay(time));
+    }
+
     /** Checks from now on that the metadata never ends a lease of which this gateway is sure. */
     public void watch(SimProcess gateway, Metadata metadata) {
         checks.watch(gateway, metadata);

@@ -69,6 +69,7 @@ final class RaftServer {
     private int leader = RaftDisk.NO_MEMBER;
     private long heardAt;
     private long restsUntil;
+    private long diskHangsUntil;
     private boolean isFlushing;
     private @Nullable RaftLeader leading;
     private int election;
@@ -85,6 +86,7 @@ final class RaftServer {
         // A real restart outlasts the lease of a leader.
         this.heardAt = host.nanos() - (disk.term == 0 ? TimeUnit.MINUTES.toNanos(1) : 0);
         this.restsUntil = host.nanos();
+        this.diskHangsUntil = host.nanos();
         awaitLeader(host.random().nextLong(200, 800));
     }
 
@@ -200,6 +202,17 @@ final class RaftServer {
         follow();
     }
 
+    void giveWay(Duration rest) {
+        if (leading != null) {
+            follow();
+        }
+        restsUntil = host.nanos() + rest.toNanos();
+    }
+
+    void hangDisk(Duration time) {
+        diskHangsUntil = host.nanos() + time.toNanos();
+    }
+
     private void follow() {
         election++;
         leader = RaftDisk.NO_MEMBER;
@@ -276,7 +289,8 @@ final class RaftServer {
         afterFlush.clear();
         int last = disk.last();
         long term = disk.termAt(last);
-        Future<?> unused = host.after(disk.delay.plusNanos(host.random().nextLong(200_000, 3_000_000)), () -> {
+        Duration delay = disk.delay.plusNanos(Math.max(0, diskHangsUntil - host.nanos()));
+        Future<?> unused = host.after(delay.plusNanos(host.random().nextLong(200_000, 3_000_000)), () -> {
             if (disk.has(last, term)) {
                 disk.flushed = Math.max(disk.flushed, last);
             }

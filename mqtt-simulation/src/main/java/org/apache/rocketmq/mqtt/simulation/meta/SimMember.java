@@ -36,6 +36,8 @@ final class SimMember implements Replica.Owner, RaftServer.StateMachine {
     private final MetaState state;
     private final Replica replica;
     private final MetaChecks checks;
+    /** Until this time of the world, requests get no answer. */
+    long closedUntil;
 
     SimMember(
             int self,
@@ -62,6 +64,9 @@ final class SimMember implements Replica.Owner, RaftServer.StateMachine {
         Future<?> unused = sockets.listen(
                 port,
                 channel -> Frames.read(channel, (id, kind, request) -> {
+                    if (process.world().nanos() < closedUntil) {
+                        return;
+                    }
                     Future<?> unusedAnswer = Stages.start(() -> serve(Kind.valueOf(kind), request), Runnable::run)
                             .whenComplete((answer, fault) -> Frames.answer(channel, id, answer, fault));
                 }));

@@ -26,8 +26,8 @@ record AddForward(Duration at, int batchSize, int maxRequests, ForwardReceiver.H
         this(at, BATCH_SIZE, 1, ForwardReceiver.Habits.silentFor(silence));
     }
 
-    /** Half of the receivers have an outage, and half refuse some messages. */
-    static AddForward random(Duration at, RandomGenerator random, boolean mayBeParallel) {
+    /** @param mayFail whether half of the receivers have an outage, and half refuse some messages */
+    static AddForward random(Duration at, RandomGenerator random, boolean mayBeParallel, boolean mayFail) {
         return new AddForward(
                 at,
                 random.nextBoolean() ? 1 : BATCH_SIZE,
@@ -35,9 +35,9 @@ record AddForward(Duration at, int batchSize, int maxRequests, ForwardReceiver.H
                 new ForwardReceiver.Habits(
                         Duration.ZERO,
                         Duration.ofMillis(random.nextInt(10_000)),
-                        Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(5_000)),
+                        Duration.ofMillis(!mayFail || random.nextBoolean() ? 0 : random.nextInt(5_000)),
                         random.nextBoolean() ? ForwardReceiver.Habits.DOWN : ForwardReceiver.Habits.ERROR,
-                        random.nextBoolean() ? 0 : 13,
+                        !mayFail || random.nextBoolean() ? 0 : 13,
                         ForwardReceiver.Habits.INVALID));
     }
 

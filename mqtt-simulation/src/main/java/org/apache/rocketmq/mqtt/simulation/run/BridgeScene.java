@@ -93,6 +93,7 @@ final class BridgeScene {
     private void disturb(AddBridge.Outage outage) {
         world.note("FAULT of the bridge: " + outage);
         hadOutage = true;
+        member.fails();
         if (outage.how() == AddBridge.How.LINK_CUT) {
             cluster.network().isolate(machine, outage.lasts());
         } else {
@@ -105,6 +106,7 @@ final class BridgeScene {
         if (world.nanos() < step.end().toNanos()) {
             RandomGenerator random = world.random("bridge");
             for (int burst = server.hasSubscriber() ? 1 + random.nextInt(3) : 0; burst > 0; burst--) {
+                member.subscription.connection.ask("PUBLISH", false, history.now());
                 server.publish(new Message(
                         INBOUND,
                         Payload.ofUtf8("inbound " + published++),
@@ -155,6 +157,7 @@ final class BridgeScene {
     }
 
     private void acknowledged(Message inbound) {
+        member.subscription.connection.requests.get(acknowledged).answered = history.now();
         if (!stored.get(acknowledged++)) {
             findings.add(new Finding("bridge-lost", inbound.payload().utf8() + " was acknowledged, but not stored."));
         }

@@ -65,6 +65,10 @@ final class ForwardMember {
         cluster.world().after(CHECK, () -> awaitRunning(cluster, isIt));
     }
 
+    void fails() {
+        subscription.connection.failedAt = Math.min(subscription.connection.failedAt, history.now());
+    }
+
     void receive(Message message, Duration untilAnswer) {
         Delivery delivery = new Delivery(message, subscription.connection, Math.min(message.qos, 1), history.now());
         delivery.acknowledged = history.now() + untilAnswer.toNanos();

@@ -68,6 +68,9 @@ final class ForwardReceiver {
                         .flatMap(item -> history.find(item.message().payload().bytes()).stream())
                         .toList();
                 Answer answer = answerTo(messages);
+                if (!answer.equals(Answer.ACCEPTED)) {
+                    member.fails();
+                }
                 if (answer.equals(Answer.ACCEPTED)) {
                     world.after(way, () -> messages.forEach(message -> receive(message, work)));
                 } else if (answer.equals(habits.refusal) && items.size() == 1 && !isInOutage()) {

@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.simulation.faults.AddGroups;
 import org.apache.rocketmq.mqtt.simulation.faults.Family;
 import org.apache.rocketmq.mqtt.simulation.faults.Fault;
 import org.apache.rocketmq.mqtt.simulation.faults.FaultChoice;
+import org.apache.rocketmq.mqtt.simulation.faults.SickHost;
 import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.SeededRandom;
 import org.apache.rocketmq.mqtt.simulation.kernel.Shrinker;
@@ -37,6 +38,10 @@ public final class Plans {
 
     private static final int SHORTEST_MILLIS = 15_000;
     private static final int LONGEST_MILLIS = 35_000;
+    /** The clients, and any forward or bridge, work before a host gets sick. */
+    private static final int EARLIEST_SICKNESS_MILLIS = 4_000;
+    /** The load also meets its return. */
+    private static final int AFTER_SICKNESS_MILLIS = 3_000;
 
     /** When a run has further groups of the metadata. */
     public enum Groups {
@@ -73,15 +78,17 @@ public final class Plans {
             @Nullable List<Family> families,
             @Nullable Groups wantedGroups,
             @Nullable Start wantedStart) {
+        boolean isSick = families == null ? Math.floorMod(seed, 10) == 9 : families.contains(Family.SICK_HOST);
         Variant variant = wanted == null
                 ? installed(
                         Variant.random(new SeededRandom(seed, "variant")),
                         new SeededRandom(seed, "installation"),
-                        wantedGroups == null)
+                        wantedGroups == null,
+                        isSick)
                 : wanted;
         RandomGenerator division = new SeededRandom(seed, "groups");
         Groups drawn = division.nextInt(4) == 0 && wanted == null
-                ? Groups.values()[families == null ? division.nextInt(1, 4) : 1]
+                ? Groups.values()[families == null && !isSick ? division.nextInt(1, 4) : 1]
                 : Groups.NONE;
         Groups groups = variant.features().contains(Feature.FLEETS) && variant.topology() == Topology.SEPARATE
                 ? Objects.requireNonNullElse(wantedGroups, drawn)
@@ -89,10 +96,23 @@ public final class Plans {
         if (groups == Groups.FROM_START || groups == Groups.BOTH) {
             variant = variant.with(Variant.FURTHER_GROUPS, Integer.toString(division.nextInt(1, 4)));
         }
-        long millis = new SeededRandom(seed, "length").nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
+        RandomGenerator sickness = new SeededRandom(seed, "sickness");
+        SickHost sick = isSick
+                ? SickHost.random(
+                        sickness,
+                        variant,
+                        BEGIN.plusMillis(sickness.nextInt(EARLIEST_SICKNESS_MILLIS, 2 * EARLIEST_SICKNESS_MILLIS)))
+                : null;
+        long millis = sick == null
+                ? new SeededRandom(seed, "length").nextInt(SHORTEST_MILLIS, LONGEST_MILLIS)
+                : sick.to().minus(BEGIN).toMillis() + AFTER_SICKNESS_MILLIS;
         FaultChoice choice = new FaultChoice(new SeededRandom(seed, "faults"), variant);
-        List<Fault> faults =
-                new ArrayList<>(choice.faults(families == null ? choice.families() : families, BEGIN, millis));
+        List<Family> chosen = families != null ? families : isSick ? List.of() : choice.families();
+        List<Fault> faults = new ArrayList<>(choice.faults(
+                chosen.stream().filter(each -> each != Family.SICK_HOST).toList(), BEGIN, millis));
+        if (sick != null) {
+            faults.addAll(sick.faults());
+        }
         if (groups == Groups.ADDED || groups == Groups.BOTH) {
             faults.add(new AddGroups(BEGIN.plusMillis(division.nextLong(1_000, millis / 2)), Duration.ofSeconds(12)));
         }
@@ -109,6 +129,9 @@ public final class Plans {
                 .mapToLong(fault -> fault.at().plus(fault.lasts()).minus(BEGIN).toMillis())
                 .max()
                 .ifPresent(scenes::addAfterFaults);
+        if (sick != null) {
+            scenes.addForSickHost(sick.from().minus(BEGIN).toMillis(), millis, sick.gateway());
+        }
         timesForRules(seed, millis, faults).forEach(scenes::addRule);
         load.addAll(scenes.steps());
         for (Fault fault : faults) {
@@ -130,14 +153,20 @@ public final class Plans {
         List<Step> steps = new ArrayList<>(faults);
         load.forEach(step -> steps.add(new ClientStep(BEGIN.plus(step.at()), step.action())));
         RandomGenerator operator = new SeededRandom(seed, "operator");
-        if (operator.nextInt(4) == 0 && variant.features().contains(Feature.TIMETABLES)) {
+        long latest = isSick ? EARLIEST_SICKNESS_MILLIS / 2 : millis / 3;
+        int rarity = isSick ? 2 : 4;
+        if (operator.nextInt(rarity) == 0 && variant.features().contains(Feature.TIMETABLES)) {
             steps.add(AddForward.random(
-                    BEGIN.plusMillis(operator.nextLong(millis / 3)),
+                    BEGIN.plusMillis(operator.nextLong(latest)),
                     operator,
-                    variant.features().contains(Feature.FLEETS)));
-        } else if (operator.nextInt(4) == 0 && variant.features().contains(Feature.FLEETS)) {
+                    variant.features().contains(Feature.FLEETS),
+                    !isSick));
+        } else if (operator.nextInt(rarity) == 0 && variant.features().contains(Feature.FLEETS)) {
             steps.add(AddBridge.random(
-                    operator, BEGIN.plusMillis(operator.nextLong(millis / 3)), millis * 2 / 3, !faults.isEmpty()));
+                    operator,
+                    BEGIN.plusMillis(operator.nextLong(latest)),
+                    millis * 2 / 3,
+                    !faults.isEmpty() && !isSick));
         }
         if (wanted == null && new SeededRandom(seed, "release").nextBoolean()) {
             variant = new Variant(
@@ -150,11 +179,13 @@ public final class Plans {
     }
 
     /** As users install it. */
-    private static Variant installed(Variant drawn, RandomGenerator random, boolean mayHaveNodes) {
+    private static Variant installed(
+            Variant drawn, RandomGenerator random, boolean mayHaveNodes, boolean needsSeveral) {
         Variant variant = drawn;
         int topology = random.nextInt(20);
         if (topology < 9 && mayHaveNodes) {
-            variant = variant.with(Variant.TOPOLOGY, (topology < 6 ? Topology.EQUAL_NODES : Topology.SINGLE).name());
+            variant = variant.with(
+                    Variant.TOPOLOGY, (topology < 6 || needsSeveral ? Topology.EQUAL_NODES : Topology.SINGLE).name());
         }
         if (random.nextInt(5) < 2) {
             variant = variant.with(Variant.SHIPPED, "true");

@@ -204,6 +204,7 @@ public final class Run {
                 plan.variant().features().contains(Feature.PLANNED_RESTARTS)
                         ? settings.connect().restarts().willDelay()
                         : Duration.ZERO,
+                cluster.gatewayCount(),
                 plan.variant().brokers().size()
                         + (int) changes().filter(How.ADD_BROKER::equals).count(),
                 changes().anyMatch(How.SWITCH_BROKER_BY::equals)

@@ -31,6 +31,7 @@ final class Story {
                     Duration.ofSeconds(1),
                     Duration.ofSeconds(30),
                     Duration.ZERO,
+                    3,
                     1,
                     Set.of("firstLevel"),
                     32,

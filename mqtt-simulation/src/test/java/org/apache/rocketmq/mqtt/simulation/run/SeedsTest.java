@@ -30,6 +30,20 @@ final class SeedsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            longs = {
+                1005, // a binding is removed while a gateway that has stepped back still tries to store messages
+                1007, // a will is due to a gateway that steps back
+                1028, // a client has first tried a gateway without the metadata
+                1057 // requests of closed clients wait for a queue that their gateway has given up
+            })
+    void takesOverFromASickHost(long seed) {
+        assertThat(Run.of(Plans.of(seed, null, List.of(Family.SICK_HOST))).findings())
+                .as("mqtt-simulation/simulate.sh --faults sick_host --seed %d", seed)
+                .isEmpty();
+    }
+
+    @ParameterizedTest
     @MethodSource("seeds")
     void keepsAllGuarantees(long seed) {
         assertThat(Run.of(Plans.of(seed)).findings())
