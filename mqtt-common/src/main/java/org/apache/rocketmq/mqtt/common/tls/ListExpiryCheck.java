@@ -5,6 +5,7 @@ import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Set;
 import javax.net.ssl.SSLEngine;
@@ -21,13 +22,18 @@ final class ListExpiryCheck extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager manager;
     private final Set<X509Certificate> trusted;
     private final Map<X500Principal, Instant> expiries;
+    private final InstantSource clock;
 
     /** @param expiries of the latest list of each authority */
     ListExpiryCheck(
-            X509ExtendedTrustManager manager, Set<X509Certificate> trusted, Map<X500Principal, Instant> expiries) {
+            X509ExtendedTrustManager manager,
+            Set<X509Certificate> trusted,
+            Map<X500Principal, Instant> expiries,
+            InstantSource clock) {
         this.manager = manager;
         this.trusted = trusted;
         this.expiries = expiries;
+        this.clock = clock;
     }
 
     /** As in the JDK, a trusted certificate and those above it need no list. */
@@ -35,7 +41,7 @@ final class ListExpiryCheck extends X509ExtendedTrustManager {
         for (int i = 0; i < chain.length && !trusted.contains(chain[i]); i++) {
             X500Principal issuer = chain[i].getIssuerX500Principal();
             Instant expiry = expiries.get(issuer);
-            if (expiry != null && expiry.isBefore(Instant.now())) {
+            if (expiry != null && expiry.isBefore(clock.instant())) {
                 throw new CertificateException("the revocation list of " + issuer + " expired at " + expiry);
             }
         }

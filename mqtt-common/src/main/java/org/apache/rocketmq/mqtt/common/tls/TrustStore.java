@@ -78,7 +78,7 @@ public record TrustStore(
             return lists.isEmpty()
                     ? new TrustStore(manager, null)
                     : new TrustStore(
-                            new ListExpiryCheck(manager, Set.copyOf(trusted), expiries),
+                            new ListExpiryCheck(manager, Set.copyOf(trusted), expiries, Instant::now),
                             Collections.min(expiries.values()));
         } catch (GeneralSecurityException e) {
             throw new GatewayException(Category.FATAL, authorities + ": cannot be trusted: " + e.getMessage(), e);
