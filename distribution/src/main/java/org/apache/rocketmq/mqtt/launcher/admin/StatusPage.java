@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.admin;
 
+import org.apache.rocketmq.mqtt.meta.command.ClusterState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -49,11 +50,22 @@ public record StatusPage(
         all.add("state " + readiness.reason());
         all.addAll(lines);
         cluster.ifPresent(view -> {
-            all.addAll(gateways(view));
+            all.addAll(idleGateways(view));
+ all.addAll(gateways(view));
             all.addAll(duties(view));
             all.addAll(members(view));
         });
         return all.stream().map(line -> line + "\n").collect(Collectors.joining());
+    }
+
+    /** The metadata does not know why a gateway takes no duties. This one tells its own reason in its state. */
+    private List<String> idleGateways(ClusterView view) {
+        return view.nodes().stream()
+                .map(living -> living.node().name())
+                .filter(name -> !name.equals(node) && !view.duties().containsKey(ClusterState.readiness(name)))
+                .sorted()
+                .map(name -> "gateway " + name + " takes no work: it starts, stops or has stepped back. mqttctl status tells why")
+                .toList();
     }
 
     private List<String> gateways(ClusterView view) {

@@ -39,13 +39,14 @@ final class StatusPageTest {
                         new Answer.Living(new Node("gateway-b", "10.0.0.12:7001", 1), 7_940),
                         new Answer.Living(new Node("gateway-a", "10.0.0.1:7001", 1), 400),
                         new Answer.Living(new Node("c", "", 2), 0)),
-                Map.of("feed-1", "gateway-a", "feed-0", "gateway-a", "unused-queues", "gateway-b"));
+                Map.of("feed-1", "gateway-a", "feed-0", "gateway-a", "ready/gateway-b", "gateway-b"));
         StatusPage page =
                 new StatusPage("gateway-a", Readiness.of(true, true, true), List.of(), Optional.of(known), "c"::equals);
 
         assertThat(page.text()).isEqualTo("""
                         node gateway-a
                         state draining: it disconnects its clients and refuses new ones
+                        gateway c takes no work: it starts, stops or has stepped back. mqttctl status tells why
 
                         gateway    peers at        last heard  link
                         c          -               0.0 s ago   linked
@@ -54,7 +55,7 @@ final class StatusPageTest {
 
                         duties of  are
                         gateway-a  feed-0 feed-1
-                        gateway-b  unused-queues
+                        gateway-b  ready/gateway-b
 
                         metadata member  role      last heard
                         10.0.0.7:8081    follower  0.1 s ago
