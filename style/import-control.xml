@@ -49,6 +49,11 @@
       <allow pkg="com.github.benmanes.caffeine.cache"/>
       <allow pkg="javax.naming"/>
     </subpackage>
+
+    <!-- The name in the certificate of another server. -->
+    <subpackage name="bridge">
+      <allow pkg="javax.naming"/>
+    </subpackage>
   </subpackage>
 
   <!-- A second protocol on the connections, groups and publishing of cs. -->

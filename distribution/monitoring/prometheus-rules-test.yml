@@ -82,7 +82,11 @@ tests:
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="light_queue_quota"}', values: '1x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="few_light_queues"}', values: '1x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="boundary_ahead"}', values: '1x30'}
-      - {series: 'mqtt_stepped_back{job="mqtt-gateway",instance="one"}', values: '1x30'}
+      # This gateway does not reach a broker that works, so it must not count for the alerts of brokers.
+      - {series: 'mqtt_stepped_back{job="mqtt-gateway",instance="sick"}', values: '1x30'}
+      - {series: 'mqtt_brokers_storing{job="mqtt-gateway",instance="sick"}', values: '0x30'}
+      - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="sick",cause="away"}', values: '1x30'}
+      - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="sick",cause="slow"}', values: '1x30'}
       - {series: 'mqtt_cut_off{job="mqtt-gateway",instance="one"}', values: '1x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="refuses_reads"}', values: '1x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="log_nears_limit"}', values: '1x30'}

@@ -173,7 +173,7 @@ groups:
   - name: mqtt-rocketmq
     rules:
       - alert: MqttNoBrokerStores
-        expr: mqtt_brokers_storing == 0
+        expr: mqtt_brokers_storing == 0 unless on (job, instance) mqtt_stepped_back > 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -182,7 +182,7 @@ groups:
           help: docs/operation/operation.md#alerts
 
       - alert: MqttBrokerAway
-        expr: mqtt_broker_problems{cause=~"away|no_master"} > 0
+        expr: mqtt_broker_problems{cause=~"away|no_master"} > 0 unless on (job, instance) mqtt_stepped_back > 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -236,7 +236,7 @@ groups:
           help: docs/operation/operation.md#alerts
 
       - alert: MqttBrokerSlow
-        expr: mqtt_broker_problems{cause="slow"} > 0
+        expr: mqtt_broker_problems{cause="slow"} > 0 unless on (job, instance) mqtt_stepped_back > 0
         for: 1m
         labels: {severity: critical}
         annotations:

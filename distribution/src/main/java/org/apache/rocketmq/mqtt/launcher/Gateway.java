@@ -197,7 +197,8 @@ public final class Gateway implements Launch.Part {
         if (node != null) {
             lines.add(node.role());
         }
-        lines.addAll(context.getBean(Storage.class).health().details());
+        StorageHealth storage = context.getBean(Storage.class).health();
+        lines.addAll(storage.details(storage.problems()));
         allWarnings(settings).forEach(warning -> lines.add("WARN " + warning));
         startWarnings().forEach(warning -> lines.add("WARN " + warning));
         return lines;

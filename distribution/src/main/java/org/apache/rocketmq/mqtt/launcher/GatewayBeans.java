@@ -500,8 +500,8 @@ class GatewayBeans {
             Optional<EventPublisher> publisher,
             PrometheusMeters meters,
             Host host) {
-        SystemReport system =
-                new SystemReport(host.instant(), settings, storage.health(), metadata, publisher.orElse(null), meters);
+        SystemReport system = new SystemReport(
+                host.instant(), settings, stage, storage.health(), metadata, publisher.orElse(null), meters);
         return new SelfReport(
                 durableState.nodeName(),
                 system,

@@ -36,14 +36,18 @@ record GatewayPages(
         List<String> ofMetadata = metadataProblems();
         String problems = Stream.of(
                         stage.steppedBack().stream(),
-                        storage.problems().stream().map(BrokerProblem::text),
+                        stage.brokerProblems(storage).stream().map(BrokerProblem::text),
                         storage.findings().stream()
                                 .filter(finding -> finding.severity() != Severity.ADVICE)
                                 .map(Finding::text),
                         ofMetadata.stream())
                 .flatMap(texts -> texts)
                 .collect(Collectors.joining("; "));
-        return own.ready() ? storage.readiness().naming(problems) : own.naming(String.join("; ", ofMetadata));
+        if (own.ready()) {
+            return storage.readiness().naming(problems);
+        }
+        Stream<String> ofHost = stage.hostProblem().filter(text -> !text.equals(own.reason())).stream();
+        return own.naming(Stream.concat(ofHost, ofMetadata.stream()).collect(Collectors.joining("; ")));
     }
 
     /** A gateway that is cut off would advise to start members that run. */
@@ -91,7 +95,7 @@ record GatewayPages(
             lines.add("amqp " + String.join(" ", stage.amqpUrls()));
         }
         metadataProblems().forEach(text -> lines.add("ERROR " + text));
-        lines.addAll(storage.details());
+        lines.addAll(storage.details(stage.brokerProblems(storage)));
         lines.addAll(stage.groups());
         return new StatusPage(metadata.nodes().self(), readiness(), lines, known.cluster(), peers::isLinked).text();
     }

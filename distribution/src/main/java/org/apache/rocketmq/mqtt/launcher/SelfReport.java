@@ -29,13 +29,16 @@ record SelfReport(
 
     GatewayReport create() {
         Readiness now = pages.shortReadiness();
-        List<BrokerProblem> problems = storage.problems();
+        List<BrokerProblem> problems = stage.brokerProblems(storage);
         List<String> ofMetadata = pages.metadataProblems();
         String state = stage.isDraining()
                 ? GatewayReport.DRAINING
                 : now.ready() ? GatewayReport.READY : GatewayReport.NOT_READY;
         long connections = stage.isStarting() ? 0 : stage.clients().count();
         boolean isDrained = stage.isDraining() && connections == 0;
+        // An operator's drain is the reason then, and must not hide the fault.
+        Stream<GatewayReport.Warning> ofHost = stage.hostProblem().filter(text -> !text.equals(now.reason())).stream()
+                .map(text -> new GatewayReport.Warning("host", text));
         return new GatewayReport(
                 name,
                 null,
@@ -45,7 +48,7 @@ record SelfReport(
                 system.startedAt().truncatedTo(ChronoUnit.SECONDS),
                 stage.urls(),
                 connections,
-                storage.outage(),
+                stage.steppedBack().isPresent() ? null : storage.outage(),
                 Stream.of(
                                 problems.stream().map(BrokerProblem::text),
                                 storage.findings().stream()
@@ -59,7 +62,8 @@ record SelfReport(
                                 problem.broker(), problem.cause().tag(), problem.text()))
                         .toList(),
                 ofMetadata,
-                Stream.concat(system.warnings(), access.warnings(clock.instant()))
+                Stream.of(ofHost, system.warnings(), access.warnings(clock.instant()))
+                        .flatMap(warnings -> warnings)
                         .toList(),
                 meters.totals(),
                 new GatewayReport.Connects(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The gateways, and whether all is well. */
 final class ClusterResource {
+
+    /** The overview is needed most while the metadata is away. A busy one answers sooner. */
+    private static final Duration METADATA_LIMIT = Duration.ofSeconds(5);
 
     private final GatewayCalls calls;
     private final FileDifferences files;
@@ -138,12 +142,15 @@ final class ClusterResource {
     }
 
     private CompletionStage<Overview> overview() {
-        CompletionStage<Optional<Totals>> counts = CompletableFuture.completedFuture(totals)
-                .thenCompose(Supplier::get)
+        CompletionStage<Optional<Totals>> counts = calls.host()
+                .within(
+                        METADATA_LIMIT,
+                        CompletableFuture.completedFuture(totals).thenCompose(Supplier::get))
                 .handle((known, fault) -> Optional.ofNullable(known));
         CompletionStage<List<Trouble>> warnings = files.find()
                 .thenCombine(
-                        forwards.find()
+                        calls.host()
+                                .within(METADATA_LIMIT, forwards.find())
                                 .exceptionally(fault -> List.of()), // the counts report a failure of the metadata
                         ClusterResource::warnings);
         return reports()
@@ -165,9 +172,6 @@ final class ClusterResource {
     private Overview overview(Reports reports, Fronts ofFronts, Optional<Totals> counts, List<Trouble> warnings) {
         List<Trouble> problems = new ArrayList<>(warnings);
         ofFronts.problems().forEach(each -> problems.add(new Trouble(each.severity(), each.kind(), each.text(), null)));
-        if (counts.isEmpty()) {
-            problems.add(new Trouble("error", "metadata", "the metadata does not answer", null));
-        }
         for (GatewayReport gateway : reports.all) {
             if (!gateway.state().equals(GatewayReport.READY)) {
                 problems.add(notReady(gateway));
@@ -183,6 +187,9 @@ final class ClusterResource {
                         .forEach(
                                 each -> problems.add(new Trouble("warning", each.kind(), each.text(), gateway.name())));
             }
+        }
+        if (counts.isEmpty()) { // after the gateways, because one that is cut off names the cause
+            problems.add(new Trouble("error", "metadata", "the metadata does not answer", null));
         }
         problems.sort(Comparator.comparing(Trouble::severity)); // "error" is before "warning"
         return new Overview(

@@ -47,7 +47,7 @@ public record GatewayReport(
     /** @param cause for programs, which may translate it: see openapi.json */
     public record BrokerProblem(String broker, String cause, String text) {}
 
-    /** @param kind webhook, topic, certificate or rules */
+    /** @param kind host, webhook, topic, certificate or rules */
     public record Warning(String kind, String text) {}
 
     public static final String READY = "ready";

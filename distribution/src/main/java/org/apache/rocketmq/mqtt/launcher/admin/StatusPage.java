@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.admin;
 
-import org.apache.rocketmq.mqtt.meta.command.ClusterState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +17,7 @@ import org.apache.rocketmq.mqtt.meta.command.Answer.ClusterView;
 import org.apache.rocketmq.mqtt.meta.command.Answer.Living;
 import org.apache.rocketmq.mqtt.meta.command.Answer.Member;
 import org.apache.rocketmq.mqtt.meta.command.Answer.StatusCounts;
+import org.apache.rocketmq.mqtt.meta.command.ClusterState;
 
 /**
  * The page {@code /status} of a gateway.
@@ -51,7 +51,7 @@ public record StatusPage(
         all.addAll(lines);
         cluster.ifPresent(view -> {
             all.addAll(idleGateways(view));
- all.addAll(gateways(view));
+            all.addAll(gateways(view));
             all.addAll(duties(view));
             all.addAll(members(view));
         });
@@ -64,7 +64,8 @@ public record StatusPage(
                 .map(living -> living.node().name())
                 .filter(name -> !name.equals(node) && !view.duties().containsKey(ClusterState.readiness(name)))
                 .sorted()
-                .map(name -> "gateway " + name + " takes no work: it starts, stops or has stepped back. mqttctl status tells why")
+                .map(name -> "gateway " + name
+                        + " takes no work: it starts, stops or has stepped back. mqttctl status tells why")
                 .toList();
     }
 

@@ -12,6 +12,8 @@ import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
+import org.apache.rocketmq.mqtt.launcher.storage.StorageHealth;
 import org.jspecify.annotations.Nullable;
 
 /** Whether a gateway starts, runs or stops. Safe for all threads. */
@@ -191,6 +193,16 @@ public final class GatewayState {
     /** Why the gateway has given up its duties; empty if it has not. */
     public Optional<String> steppedBack() {
         return Optional.ofNullable(steppedBack);
+    }
+
+    /** What is wrong with the network of this host, by comparison with other gateways. */
+    public Optional<String> hostProblem() {
+        return cutOff().or(this::steppedBack);
+    }
+
+    /** A gateway that has stepped back blames no broker: the others reach more, and report what is wrong there. */
+    public List<BrokerProblem> brokerProblems(StorageHealth storage) {
+        return steppedBack == null ? storage.problems() : List.of();
     }
 
     public void countsWith(IntSupplier roomForConnections, LongSupplier stayingClients) {

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public record SystemReport(
         Instant startedAt,
         Settings settings,
+        GatewayState stage,
         StorageHealth storage,
         Metadata metadata,
         @Nullable EventPublisher events,
@@ -73,7 +74,7 @@ public record SystemReport(
 
     @Override
     public List<SystemSource.Broker> brokers() {
-        List<BrokerProblem> problems = storage.problems();
+        List<BrokerProblem> problems = stage.brokerProblems(storage);
         List<SystemSource.Finding> findings = findings();
         return storage.brokerStates().stream()
                 .map(broker -> new SystemSource.Broker(

@@ -167,7 +167,11 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
                         MODE_WARNING,
                         BRIDGE_STATE,
                         DELETED -> {}
-                case ATTENTION -> new Attention(api).print(printer);
+                case ATTENTION -> {
+                    if (answer.body().has("sessions")) { // otherwise the lists would wait for the metadata in vain
+                        new Attention(api).print(printer);
+                    }
+                }
                 case RECENT_EVENTS -> new RecentEvents(api).print(path, printer);
             }
         } else {

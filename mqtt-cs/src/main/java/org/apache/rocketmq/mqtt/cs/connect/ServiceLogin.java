@@ -268,7 +268,11 @@ public final class ServiceLogin {
         then.unavailable(summary);
     }
 
-    /** The client has not continued in time. @param hasSent whether bytes of its protocol have arrived */
+    /**
+     * The client has not continued in time.
+     *
+     * @param hasSent whether bytes of its protocol have arrived
+     */
     public void timedOut(boolean hasSent) {
         end(Result.TIMED_OUT, Opening.of(channel).timedOut(hasSent));
     }

@@ -293,6 +293,19 @@ final class BrokerConnections {
         return (server.isMaster() ? broker.refusals : broker.refusalsOfSlaves).add(code, topic, what, response);
     }
 
+    /**
+     * Leaves the broker out if there is no connection. Pings without an answer end one: see {@code DeadConnectionDetector}. An answer
+     * changes nothing, because a broker that is stuck still answers pings.
+     */
+    void pingMaster(Broker broker) {
+        String master = broker.address();
+        CompletionStage<?> unused = ping(master).whenComplete((answer, fault) -> {
+            if (fault != null && AsyncRemotingClient.isDisconnected(fault) && master.equals(broker.address())) {
+                unavailable.failed(broker, fault);
+            }
+        });
+    }
+
     /** Completes if a server answers a request that costs it next to nothing, with any code. */
     CompletionStage<?> ping(String address) {
         return ping(address, PING_MILLIS);

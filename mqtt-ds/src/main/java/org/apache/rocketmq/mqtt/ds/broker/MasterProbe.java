@@ -25,6 +25,11 @@ public record MasterProbe(Cluster cluster) implements BrokerProbe {
     }
 
     @Override
+    public void ping() {
+        cluster.answering().forEach(cluster.calls().connections::pingMaster);
+    }
+
+    @Override
     public CompletionStage<Boolean> answers(String address) {
         return cluster.calls().connections.ping(address).handle((answer, fault) -> fault == null);
     }

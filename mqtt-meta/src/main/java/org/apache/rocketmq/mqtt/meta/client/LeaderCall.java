@@ -130,10 +130,13 @@ final class LeaderCall<T> {
         if (now - untilNanos >= 0) {
             answer.completeExceptionally(new GatewayException(
                     Category.RETRY,
-                    "no answer from the metadata in " + request.patienceMillis() + " ms, last fault: "
-                            + (lastFault instanceof Throwable thrown
-                                    ? GatewayException.plainText(thrown)
-                                    : lastFault)));
+                    "no answer from the metadata in " + request.patienceMillis() + " ms"
+                            + (lastFault == null
+                                    ? ""
+                                    : ", last fault: "
+                                            + (lastFault instanceof Throwable thrown
+                                                    ? GatewayException.plainText(thrown)
+                                                    : lastFault))));
             return;
         }
         scheduler.after(request.slowMillis(), this::checkProgress);

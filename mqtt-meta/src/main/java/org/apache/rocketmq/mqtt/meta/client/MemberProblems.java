@@ -42,7 +42,8 @@ final class MemberProblems {
                 problems.add(
                         name + " has little room on its disk: free or add space, and on its host see meta.sh status");
             } else if (member.silentMillis() > SILENT_MILLIS) {
-                problems.add(name + " does not answer the leader: start it, or on its host see " + STATUS);
+                problems.add(name + " does not answer the leader: start it or check its network, and on its host see "
+                        + STATUS);
             }
         }
         if (members.size() == 2 && problems.isEmpty()) {

@@ -18,6 +18,9 @@ export function findingsOf(problems) {
 /** The leader of the metadata hears from a member many times a second. */
 export const isHeard = ({ silentMillis }) => silentMillis < 5000;
 
+/** A role is followed by what is wrong with the member, as in "leader, disk hangs". */
+export const symptomsOf = ({ role }) => role.split(', ').slice(1);
+
 /** A newer gateway may report a cause that has no text yet. */
 function title({ kind, broker, cause }) {
   return hasText(`cause.${cause}`) ? t(`cause.${cause}`, { broker }) : word('trouble', kind);

@@ -7,7 +7,7 @@ import { t, word } from '../core/texts.js';
 import { brokerTable } from '../parts/brokers.js';
 import { frontTable } from '../parts/fronts.js';
 import { gatewayTable } from '../parts/gateways.js';
-import { findingsOf, isHeard } from '../parts/problems.js';
+import { findingsOf, isHeard, symptomsOf } from '../parts/problems.js';
 import { table } from '../parts/table.js';
 import { verdict } from '../parts/verdict.js';
 
@@ -61,16 +61,16 @@ function memberTable(items = []) {
     items,
     columns: [
       { label: t('address'), cell: ({ address }) => address },
-      { label: t('members.role'), cell: ({ role }) => word('memberRole', role.toLowerCase()) },
-      {
-        label: t('state'),
-        cell: (member) =>
-          isHeard(member)
-            ? html`<span class="state ok">${t('brokerState.ok')}</span>`
-            : html`<span class="state error">${t('members.silent', { time: duration(member.silentMillis / 1000) })}</span>`,
-      },
+      { label: t('members.role'), cell: ({ role }) => word('memberRole', role.split(', ')[0].toLowerCase()) },
+      { label: t('state'), cell: memberState },
     ],
   });
+}
+
+function memberState(member) {
+  const wrong = symptomsOf(member).map((symptom) => word('memberState', symptom));
+  if (!isHeard(member)) wrong.push(t('members.silent', { time: duration(member.silentMillis / 1000) }));
+  return wrong.length ? html`<span class="state error">${wrong.join(', ')}</span>` : html`<span class="state ok">${t('brokerState.ok')}</span>`;
 }
 
 function webhookBox(webhook) {

@@ -6,7 +6,7 @@ import { link } from '../core/route.js';
 import { t } from '../core/texts.js';
 import { attentionCard, loadAttention } from '../parts/attention.js';
 import { figures } from '../parts/figures.js';
-import { findingsOf, isHeard } from '../parts/problems.js';
+import { findingsOf, isHeard, symptomsOf } from '../parts/problems.js';
 import { PERIODS, markList, trends } from '../parts/trends.js';
 import { problemBox, verdict } from '../parts/verdict.js';
 
@@ -86,7 +86,7 @@ function parts({ gateways, fronts = [], sessions, retained }, { brokers, members
     count(t('overview.gateways'), gateways, ({ state }) => state === 'ready'),
     ...(fronts.length ? [count(t('fronts'), fronts, ({ state }) => state === 'running')] : []),
     store ? count(t('store'), [store], ({ problem }) => !problem) : count(t('brokers'), brokers, ({ state }) => state === 'ok'),
-    count(t('members'), members, isHeard),
+    count(t('members'), members, (member) => isHeard(member) && symptomsOf(member).length === 0),
     { label: t('figure.sessions'), href: link('clients'), value: number(sessions) },
     { label: t('figure.retained'), href: link('topics', { topic: '#' }), value: number(retained) },
   ];

@@ -14,6 +14,9 @@ public interface BrokerProbe {
     /** The addresses of the other masters, by the names of their brokers. */
     Map<String, String> reached();
 
+    /** Sends each master a request, so that a silent one becomes {@linkplain #unreached unreached} also while no client needs it. */
+    void ping();
+
     /** Whether a server answers a request that is sent now. Completes within a few seconds, and never fails. */
     CompletionStage<Boolean> answers(String address);
 }

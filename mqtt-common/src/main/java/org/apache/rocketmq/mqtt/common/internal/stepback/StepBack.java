@@ -26,6 +26,9 @@ public final class StepBack implements AutoCloseable {
 
     private static final long CHECK_MILLIS = 500;
 
+    /** A gateway with quiet clients only holds pulls, and would notice a silent broker after 25 s. */
+    private static final long PING_MILLIS = 1_000;
+
     /** A link that comes and goes must not move the clients each time. */
     private static final long BETWEEN_DRAINS_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -84,6 +87,7 @@ public final class StepBack implements AutoCloseable {
     private final Work work;
     private final Witnesses witnesses;
     private final Scheduler.RepeatingTask checking;
+    private final Scheduler.RepeatingTask pinging;
 
     private volatile Phase phase = Phase.SERVING;
     private volatile boolean isClosed;
@@ -114,6 +118,11 @@ public final class StepBack implements AutoCloseable {
                 () -> !hasSteppedBack() && work.isServing() ? work.room() : Witnesses.NOT_SERVING);
         meters.gauge("mqtt_stepped_back", () -> hasSteppedBack() ? 1 : 0);
         this.checking = scheduler.every(CHECK_MILLIS, this::check);
+        this.pinging = scheduler.every(PING_MILLIS, () -> {
+            if (work.isRunning() && nodes.living().size() > 1) {
+                brokers.ping();
+            }
+        });
     }
 
     /** Any thread. */
@@ -180,7 +189,8 @@ public final class StepBack implements AutoCloseable {
         if (hasSteppedBack() ? found.better() > 0 : staysWorse) {
             checksAsGood = 0;
             giveUp(
-                    "stepped back: it does not reach " + String.join(", ", unreached) + ", but other gateways do",
+                    "stepped back: it does not reach " + String.join(", ", unreached)
+                            + ", but other gateways do. Check the network of this host",
                     found);
         } else if (hasSteppedBack() && ++checksAsGood >= CHECKS_TO_RETURN) {
             LOG.info("this gateway takes up its work again: no other one reaches more brokers");
@@ -193,7 +203,7 @@ public final class StepBack implements AutoCloseable {
     private void giveUp(String reason, Comparison found) {
         long now = host.nanos();
         if (phase == Phase.SERVING) {
-            LOG.warn("this gateway has {}. Check its network. It returns by itself", reason);
+            LOG.warn("this gateway has {}. It returns by itself", reason);
             phase = Phase.WITHOUT_DUTIES;
             hasDrained = false;
             dutiesReleased = work.releaseDuties(reason).toCompletableFuture();
@@ -224,5 +234,6 @@ public final class StepBack implements AutoCloseable {
     public void close() {
         isClosed = true;
         checking.stop();
+        pinging.stop();
     }
 }

@@ -49,6 +49,14 @@ final class StepBackTest {
     }
 
     @Test
+    void stepsBackAlthoughNoClientNeedsTheBroker() {
+        sick.cut.add("a");
+        pass(8);
+
+        assertThat(sick.steps).isEqualTo(ALL_STEPS);
+    }
+
+    @Test
     void staysIfTheBrokerIsOnlyAwayForMoments() {
         for (int round = 0; round < 10; round++) {
             sick.loses("a");
@@ -267,6 +275,11 @@ final class StepBackTest {
             return BROKERS.stream()
                     .filter(each -> !unreached.contains(each))
                     .collect(Collectors.toMap(each -> each, each -> each));
+        }
+
+        @Override
+        public void ping() {
+            unreached.addAll(cut);
         }
 
         @Override
