@@ -41,6 +41,9 @@ final class ConfigurationExamplesTest {
             if (commands.page().toString().startsWith("docs/guides/access.")) {
                 continue; // GuidesTest runs them, and they write the same files
             }
+            if (commands.page().toString().contains(".zh-CN")) {
+                continue; // the English page has the same commands, and a certificate can be revoked only once
+            }
             if (commands.content().contains("openssl req") || commands.content().contains("openssl ca")) {
                 run(commands, Files.exists(conf.resolve("tls")) ? conf.resolve("tls") : home);
             }
