@@ -29,7 +29,7 @@ final class HistoryTest {
     void onlyTheUpgradePageTellsHistory() throws IOException {
         List<String> found = new ArrayList<>();
         for (Path page : Page.all().keySet()) {
-            if (page.startsWith(UPGRADE)) {
+            if (page.toString().replace(".zh-CN", "").equals(UPGRADE)) {
                 continue;
             }
             HISTORY.matcher(Files.readString(Page.REPOSITORY.resolve(page)))
