@@ -65,11 +65,13 @@ final class ClientRequestsTest {
 
     @Test
     void aServerMayAnswerInAnotherOrder() {
-        publish(atLeastOnce());
-        publish(atLeastOnce());
+        CompletableFuture<?> first = publish(atLeastOnce());
+        CompletableFuture<?> second = publish(atLeastOnce());
         assertThat(sentTypes()).hasSize(2);
 
         acknowledge(2);
+        assertThat(second).isDone();
+        assertThat(first).isNotDone();
         assertThat(checks(4)).containsOnly(false);
         acknowledge(1);
 

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
@@ -48,6 +49,7 @@ public final class BrokerCalls {
     public static final long HELD_PULL_GRACE_MILLIS = 8_000;
 
     final BrokerConnections connections;
+    volatile BooleanSupplier isHopeless = () -> false;
     private final BrokerAdmin admin;
     private final KeyIndex keys;
     final SlaveProgress slaves;
@@ -178,6 +180,11 @@ public final class BrokerCalls {
 
     public SendCalls sends() {
         return sends;
+    }
+
+    /** Whether messages should not wait for a broker: none answers this gateway, and others take over its clients. */
+    public boolean isHopeless() {
+        return isHopeless.getAsBoolean();
     }
 
     /** Whether a message certainly did not reach the broker when its send failed. */

@@ -30,6 +30,11 @@ public record MasterProbe(Cluster cluster) implements BrokerProbe {
     }
 
     @Override
+    public void giveUpMessages(boolean isWanted) {
+        cluster.calls().isHopeless = () -> isWanted && cluster.answering().isEmpty();
+    }
+
+    @Override
     public CompletionStage<Boolean> answers(String address) {
         return cluster.calls().connections.ping(address).handle((answer, fault) -> fault == null);
     }

@@ -71,7 +71,7 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
     /** Sends the oldest message, and others with it if possible. */
     private void sendFrom(Outgoing oldest) {
         oldest.beginTurn();
-        oldest.endIfWithdrawn();
+        oldest.endIfWithdrawn(context.calls().isHopeless());
         SendAttempts own = attempts.of(oldest);
         if (oldest.isLate()) {
             drop(oldest, true, own.late());
@@ -219,7 +219,7 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
             LOG.debug("topic={} publisher={} not stored yet: {}", own.topic(), own.publisher(), fault.toString());
             context.log().retries.increment();
             context.topics().recheck(own.parent());
-            message.endIfWithdrawn();
+            message.endIfWithdrawn(context.calls().isHopeless());
         }
         if (retry && message.isAtMostOnce && message.isUnanswered()) {
             drop(message, false, fault); // [MQTT-4.3.1-1]

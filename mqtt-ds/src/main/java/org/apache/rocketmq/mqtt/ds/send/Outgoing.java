@@ -428,9 +428,14 @@ final class Outgoing {
     /**
      * Ends the time of a withdrawn message as soon as no send of it can be on its way. The client's next gateway waits for
      * that, because its search would miss such a send. It need not wait until this gateway reaches the broker again.
+     *
+     * @param isHopeless whether all messages count as withdrawn: see {@link BrokerCalls#isHopeless}
      */
-    void endIfWithdrawn() {
-        if (lastBroker != null && !mayBeOnItsWay(lastBroker.interruptedSends()) && isWithdrawn.getAsBoolean()) {
+    void endIfWithdrawn(boolean isHopeless) {
+        boolean isOver = lastBroker == null
+                ? isHopeless
+                : !mayBeOnItsWay(lastBroker.interruptedSends()) && (isHopeless || isWithdrawn.getAsBoolean());
+        if (isOver) {
             deadlineNanos = host.nanos();
         }
     }

@@ -29,6 +29,12 @@ final class SeedsTest {
                 .isEmpty();
     }
 
+    /** It holds the duty for delayed messages, and retained messages of a publisher that has moved. */
+    @Test
+    void aGatewayThatHasSteppedBackLetsNoOtherWaitForItsMessages() {
+        assertThat(Run.of(Plans.of(20310119, null, null)).findings()).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(
             longs = {

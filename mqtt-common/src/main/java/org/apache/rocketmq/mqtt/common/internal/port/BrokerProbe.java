@@ -17,6 +17,9 @@ public interface BrokerProbe {
     /** Sends each master a request, so that a silent one becomes {@linkplain #unreached unreached} also while no client needs it. */
     void ping();
 
+    /** While this is set and no master answers, messages fail at once, and do not wait for the return of a broker. */
+    void giveUpMessages(boolean isWanted);
+
     /** Whether a server answers a request that is sent now. Completes within a few seconds, and never fails. */
     CompletionStage<Boolean> answers(String address);
 }

@@ -196,7 +196,7 @@ public final class StepBack implements AutoCloseable {
             LOG.info("this gateway takes up its work again: no other one reaches more brokers");
             phase = Phase.SERVING;
             work.takeDuties();
-            work.admitClients();
+            admitClients();
         }
     }
 
@@ -217,7 +217,7 @@ public final class StepBack implements AutoCloseable {
                 hasDrained || staying == 0 || drainedAtNanos == null || now - drainedAtNanos >= BETWEEN_DRAINS_NANOS;
         if (phase == Phase.DRAINING && !haveRoom) {
             phase = Phase.WITHOUT_DUTIES;
-            work.admitClients();
+            admitClients();
         } else if (phase == Phase.WITHOUT_DUTIES && haveRoom && isDue) {
             phase = Phase.DRAINING;
             hasDrained = true;
@@ -227,7 +227,15 @@ public final class StepBack implements AutoCloseable {
             stayingClients = staying;
             emptyByNanos = now + LAST_WRITES_NANOS;
             work.sendClientsAway();
+            // Other gateways wait for these messages: to release a duty, to take over a session, and to retain a later
+            // message.
+            brokers.giveUpMessages(true);
         }
+    }
+
+    private void admitClients() {
+        brokers.giveUpMessages(false);
+        work.admitClients();
     }
 
     @Override

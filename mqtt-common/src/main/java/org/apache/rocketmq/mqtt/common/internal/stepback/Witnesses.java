@@ -32,6 +32,9 @@ final class Witnesses {
     /** The answer must be back within the time-out between gateways. */
     private static final Duration PATIENCE = Duration.ofMillis(700);
 
+    /** Twice as long. A step back needs at least two comparisons in a row. */
+    private static final Duration OWN_PATIENCE = PATIENCE.multipliedBy(2);
+
     /** The question has the brokers that the asking gateway does not reach. */
     private static final PeerService<List<String>, Answer> REACH = new PeerService<>(
             Peers.Service.BROKER_REACH, Codec.TEXT.list(), Codec.record(Answer.class, Codec.TEXT, Codec.NUMBER));
@@ -103,7 +106,8 @@ final class Witnesses {
                 turn = (turn + 1) % others.size();
                 return CompletableFuture.completedStage(Comparison.NO_BETTER);
             }
-            return brokers.answers(first.address)
+            return host.within(OWN_PATIENCE, brokers.answers(first.address))
+                    .exceptionally(late -> false)
                     .thenCompose(answers -> answers
                             ? CompletableFuture.completedStage(Comparison.NO_BETTER)
                             : askAll(others, unreached, first.address));

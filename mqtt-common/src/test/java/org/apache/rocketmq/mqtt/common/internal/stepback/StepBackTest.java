@@ -37,6 +37,7 @@ final class StepBackTest {
         pass(7);
         assertThat(sick.steps).isEqualTo(ALL_STEPS);
         assertThat(sick.reason).contains("does not reach a");
+        assertThat(sick.givesUpMessages).isTrue();
 
         sick.steps.clear();
         pass(300);
@@ -46,6 +47,7 @@ final class StepBackTest {
         pass(7);
         assertThat(sick.steps).containsExactly("takes duties", "admits clients");
         assertThat(one.steps).isEmpty();
+        assertThat(sick.givesUpMessages).isFalse();
     }
 
     @Test
@@ -245,6 +247,7 @@ final class StepBackTest {
         final List<String> steps = new ArrayList<>();
         CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
         String reason = "";
+        boolean givesUpMessages;
         boolean isServing = true;
         boolean isRunning = true;
         long room = 1_000;
@@ -280,6 +283,11 @@ final class StepBackTest {
         @Override
         public void ping() {
             unreached.addAll(cut);
+        }
+
+        @Override
+        public void giveUpMessages(boolean isWanted) {
+            givesUpMessages = isWanted;
         }
 
         @Override
