@@ -20,13 +20,15 @@ import org.jspecify.annotations.Nullable;
  * @param serverName that the client has asked for in the TLS handshake; empty if none
  * @param tenant of the listener
  * @param certificateName common name of a certificate that a trusted load balancer has verified; empty if none
+ * @param isNamedByBalancer whether only a load balancer tells the client's certificate, also that it has none
  */
 public record ConnectionOrigin(
         String address,
         @Nullable X509Certificate certificate,
         String serverName,
         Tenant tenant,
-        String certificateName) {
+        String certificateName,
+        boolean isNamedByBalancer) {
 
     private static final AttributeKey<ConnectionOrigin> KEY = AttributeKey.valueOf(ConnectionOrigin.class, "origin");
 
@@ -36,6 +38,15 @@ public record ConnectionOrigin(
 
     public ConnectionOrigin(String address, @Nullable X509Certificate certificate, String serverName, Tenant tenant) {
         this(address, certificate, serverName, tenant, "");
+    }
+
+    public ConnectionOrigin(
+            String address,
+            @Nullable X509Certificate certificate,
+            String serverName,
+            Tenant tenant,
+            String certificateName) {
+        this(address, certificate, serverName, tenant, certificateName, !certificateName.isEmpty());
     }
 
     public boolean hasCertificate() {
@@ -55,20 +66,20 @@ public record ConnectionOrigin(
     }
 
     public ConnectionOrigin withAddress(String ofClient) {
-        return new ConnectionOrigin(ofClient, certificate, serverName, tenant, certificateName);
+        return new ConnectionOrigin(ofClient, certificate, serverName, tenant, certificateName, isNamedByBalancer);
     }
 
     public ConnectionOrigin withServerName(String name) {
-        return new ConnectionOrigin(address, certificate, name, tenant, certificateName);
+        return new ConnectionOrigin(address, certificate, name, tenant, certificateName, isNamedByBalancer);
     }
 
-    /** Has no effect after a load balancer has named the client's certificate, because this is then the balancer's own. */
+    /** Has no effect if a load balancer names certificates: a client without one must not get the balancer's own. */
     public ConnectionOrigin with(X509Certificate verified) {
-        return certificateName.isEmpty() ? new ConnectionOrigin(address, verified, serverName, tenant) : this;
+        return isNamedByBalancer ? this : new ConnectionOrigin(address, verified, serverName, tenant);
     }
 
     public ConnectionOrigin with(Tenant ofListener) {
-        return new ConnectionOrigin(address, certificate, serverName, ofListener, certificateName);
+        return new ConnectionOrigin(address, certificate, serverName, ofListener, certificateName, isNamedByBalancer);
     }
 
     /** Returns the address of the socket if no other origin was set. */

@@ -166,7 +166,7 @@ public final class ConnectionLimiter {
         if (!connectionsByAddress.tryAdd(key)) {
             return close(channel, RejectReason.TOO_MANY_CONNECTIONS_OF_ADDRESS, address);
         }
-        if (!pendingByAddress.tryAdd(key)) {
+        if (ticket.isPending && !pendingByAddress.tryAdd(key)) { // a slow handshake has given up its place
             connectionsByAddress.remove(key);
             return close(channel, RejectReason.TOO_MANY_PENDING_OF_ADDRESS, address);
         }

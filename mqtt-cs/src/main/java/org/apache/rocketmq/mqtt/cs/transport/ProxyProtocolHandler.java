@@ -124,7 +124,8 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
 
     private void useAddress(ChannelHandlerContext ctx, String address, HAProxyMessage header) {
         String name = takesCertificateNames ? certificateNameIn(header) : "";
-        if (onOrigin.test(new ConnectionOrigin(address, null, serverNameIn(header), Tenant.DEFAULT, name))) {
+        if (onOrigin.test(new ConnectionOrigin(
+                address, null, serverNameIn(header), Tenant.DEFAULT, name, takesCertificateNames))) {
             ctx.pipeline().remove(this);
         } else {
             failed = true;

@@ -160,5 +160,13 @@ final class TrustedProxiesTest {
 
         assertThat(login.certificateName()).isEqualTo("pump");
         assertThat(login.certificate()).isNull();
+
+        Credentials unverified = loginOf(
+                send(header(TLS | SHOWN_NOW, 1)).encrypt(address, authority.trusting(authority.client("balancer"))));
+
+        assertThat(unverified.certificateName()).isNull();
+        assertThat(unverified.certificate())
+                .as("the certificate of the balancer")
+                .isNull();
     }
 }
