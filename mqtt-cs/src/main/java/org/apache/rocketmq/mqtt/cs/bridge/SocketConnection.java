@@ -303,9 +303,8 @@ final class SocketConnection implements RemoteClient.Connection {
                 loop.parent().shutdownGracefully(0, 0, TimeUnit.SECONDS);
                 String closed = "the server has closed the connection"
                         + (requests == null ? " without an answer (expected: MQTT, and mqtts:// for TLS)" : "");
-                // MQTT 3.1.1 refuses a message by closing the connection, and so does mosquitto if it finds a packet of
-                // MQTT 5.0
-                // malformed. The next connection begins with that message.
+                // MQTT 3.1.1 refuses a message by closing the connection. So does mosquitto if it finds
+                // a packet of MQTT 5.0 malformed. The next connection begins with that message.
                 blamesMessage |= requests != null
                         && (failure == null || isReset)
                         && !isClosing

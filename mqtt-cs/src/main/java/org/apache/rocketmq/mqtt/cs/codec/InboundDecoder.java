@@ -45,6 +45,11 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
 
     private boolean isBroken;
 
+    public enum Event {
+        /** The socket is at a front, and the end of the input that follows is no orderly close. */
+        SOCKET_BROKEN
+    }
+
     protected InboundDecoder(Channel channel, IncompletePackets incompletePackets) {
         this.channel = channel;
         this.incompletePackets = incompletePackets;
@@ -96,6 +101,8 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event == ChannelInputShutdownEvent.INSTANCE) {
             endInput(ctx);
+        } else if (event == Event.SOCKET_BROKEN) {
+            isBroken |= !inputEnded;
         } else {
             ctx.fireUserEventTriggered(event);
         }

@@ -41,9 +41,6 @@ final class InflightResender {
 
     private static final Logger LOG = LoggerFactory.getLogger(InflightResender.class);
 
-    /** The time in which a device answers a PUBREL that has arrived, or closes its connection. */
-    static final Duration LONGEST_PROBE = Duration.ofSeconds(2);
-
     private final DeliveryContext context;
     private final Inflight inflight;
     private final Options options;
@@ -109,18 +106,19 @@ final class InflightResender {
 
     /**
      * @param allowed how many messages may be sent until {@link #endAllowance}
-     * @param suspect packet id of a PUBREL that is sent alone, see {@link RepeatedReleases}; 0 if there is none
+     * @param alone null if no PUBREL is sent alone: see {@link RepeatedReleases}
      * @param onDone called once, when every message that could be read was sent, or the window is full
      */
-    void start(List<Delivery> deliveries, int allowed, int suspect, Runnable onDone) {
+    void start(List<Delivery> deliveries, int allowed, RepeatedReleases.@Nullable Alone alone, Runnable onDone) {
         allowance = allowed;
         onFirstAttempt = onDone;
         deliveries.stream().filter(each -> !each.released()).forEach(pending::add);
         List<Delivery> released = deliveries.stream().filter(Delivery::released).toList();
-        if (released.stream().anyMatch(each -> each.packetId() == suspect)) {
+        if (alone != null && released.stream().anyMatch(each -> each.packetId() == alone.packetId())) {
+            int suspect = alone.packetId();
             List<Delivery> others =
                     released.stream().filter(each -> each.packetId() != suspect).toList();
-            probe = new Probe(suspect, others, context.schedule(LONGEST_PROBE, this::endProbe));
+            probe = new Probe(suspect, others, context.schedule(alone.time(), this::endProbe));
             sendRelease.accept(suspect);
             context.output.flush();
         } else {

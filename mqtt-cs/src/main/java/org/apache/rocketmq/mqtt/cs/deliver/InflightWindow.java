@@ -289,7 +289,7 @@ final class InflightWindow {
         resender = new InflightResender(context, inflight(), options, this::repeatRelease, this::drop, onRoom);
         int allowed = allowance;
         useAllowance((int) deliveries.stream().filter(each -> !each.released()).count());
-        resender.start(deliveries, allowed, releases == null ? 0 : releases.sentAlone(), onSent);
+        resender.start(deliveries, allowed, releases == null ? null : releases.sentAlone(), onSent);
     }
 
     /** Like {@link #resume} on the same connection, where nothing may be sent twice [MQTT5-4.4.0-1]. */

@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +29,12 @@ final class RepeatedReleases {
     private static final Logger LOG = LoggerFactory.getLogger(RepeatedReleases.class);
     private static final int MOST_CLOSES = 3;
 
+    /** The time in which a device answers a PUBREL that has arrived, or closes its connection. */
+    static final Duration FIRST_PROBE = Duration.ofSeconds(2);
+
+    /** Each reset doubles that time, up to 32 s: MQTT-C stops reading, and closes only when it connects again. */
+    private static final int MOST_RESETS = 5;
+
     private static final SessionField FIELD = SessionField.UNANSWERED_RELEASE;
 
     // The keys of the field.
@@ -46,7 +53,8 @@ final class RepeatedReleases {
 
     private long earlierCloses;
 
-    private boolean isSentAlone;
+    /** How many connections were reset at the suspect, up to {@link #MOST_RESETS}. */
+    private long earlierResets;
 
     /** The packet id at which the input of this connection has ended; otherwise 0. */
     private int endedAt;
@@ -64,15 +72,20 @@ final class RepeatedReleases {
         if (state.inflight().stream().anyMatch(each -> each.packetId() == packetId && each.released())) {
             suspect = packetId;
             earlierCloses = values.getOrDefault(CLOSES, 0L);
-            isSentAlone = values.getOrDefault(ALONE, 0L) != 0;
+            earlierResets = Math.min(values.getOrDefault(ALONE, 0L), MOST_RESETS);
         } else {
             context.writer.add(FIELD.removal());
         }
     }
 
-    /** The packet id of a PUBREL that is sent alone; 0 if there is none. */
-    int sentAlone() {
-        return isSentAlone ? suspect : 0;
+    /** A PUBREL after which nothing else is sent for some time. */
+    record Alone(int packetId, Duration time) {}
+
+    @Nullable
+    Alone sentAlone() {
+        return suspect == 0 || earlierResets == 0
+                ? null
+                : new Alone(suspect, FIRST_PROBE.multipliedBy(1L << (earlierResets - 1)));
     }
 
     void sent(int packetId) {
@@ -130,7 +143,7 @@ final class RepeatedReleases {
             return List.of(
                     FIELD.put(ID, packetId),
                     FIELD.put(CLOSES, closes),
-                    FIELD.put(ALONE, isReset || (isSame && isSentAlone) ? 1 : 0));
+                    FIELD.put(ALONE, Math.min((isSame ? earlierResets : 0) + (isReset ? 1 : 0), MOST_RESETS)));
         }
         context.meters.releasesGivenUp.increment();
         LOG.debug(

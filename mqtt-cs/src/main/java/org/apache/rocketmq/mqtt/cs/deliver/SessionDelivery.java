@@ -56,6 +56,7 @@ public final class SessionDelivery {
     private @Nullable RetainedSender retained;
     private List<ReplaySource> replays = List.of();
     private List<KnownMessagesWait> waits = List.of();
+    private boolean hasInputEnded;
     private boolean readsRetries;
 
     /** @param owner on the same event loop */
@@ -229,6 +230,7 @@ public final class SessionDelivery {
 
     /** See {@link RepeatedReleases#inputEnded}. */
     public boolean inputEnded(boolean isBroken, Duration keepAlive) {
+        hasInputEnded = true;
         return window.releases != null && window.releases.inputEnded(isBroken, keepAlive);
     }
 
@@ -489,8 +491,16 @@ public final class SessionDelivery {
         } else if (!context.isClosed()) {
             waits = Stream.concat(waits.stream().filter(each -> !each.isOver()), Stream.of(wait))
                     .toList();
-            wait.start(context, known -> !isOver(wait) && expectsMessagesBefore(known) && areWanted.getAsBoolean());
+            wait.start(
+                    context,
+                    known -> !isOver(wait)
+                            && (mustBeSilent() || (expectsMessagesBefore(known) && areWanted.getAsBoolean())));
         }
+    }
+
+    /** A client that has stopped reading at a PUBREL would leave a SUBACK unread, so that its close becomes a reset. */
+    private boolean mustBeSilent() {
+        return window.holdsReleases() && !hasInputEnded;
     }
 
     private boolean isOver(KnownMessagesWait wait) {

@@ -424,6 +424,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
 
     /** Discards the unwritten bytes. The gateway sees a lost connection. */
     private void closeSocket() {
+        if (!inputEnded) {
+            send(LinkFrame.Signal.BROKEN);
+        }
         channel.unsafe().close(channel.voidPromise());
         endInput();
     }

@@ -200,6 +200,8 @@ public sealed interface LinkFrame {
         SENDING(18),
         /** The client's socket was full, and has taken further bytes. Sent at most once a second. */
         READING(19),
+        /** The socket has failed, or the front has given it up. Precedes {@link #INPUT_ENDED}. */
+        BROKEN(23),
         // from the gateway
         /** The session has left. */
         PAUSE(13),

@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.codec.InboundDecoder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,8 @@ final class StreamChannel extends AcceptedChannel implements FrontConnection, Li
             unsafe().flush();
         } else if (frame == LinkFrame.Signal.INPUT_ENDED) {
             endInput();
+        } else if (frame == LinkFrame.Signal.BROKEN) {
+            fire(InboundDecoder.Event.SOCKET_BROKEN);
         } else if (frame == LinkFrame.Signal.MOVE_IF_EASY && !mustMove) {
             moveIfEasy();
         } else if (frame == LinkFrame.Signal.MOVE && !mustMove) {

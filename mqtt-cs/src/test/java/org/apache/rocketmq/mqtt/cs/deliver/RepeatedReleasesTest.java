@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.codec.InboundDecoder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,10 @@ final class RepeatedReleasesTest {
             case "closes" -> client.fire(ChannelInputShutdownEvent.INSTANCE);
             case "disconnects" -> client.send(Bytes.disconnect());
             case "reset" -> pipelines.get(pipelines.size() - 1).fireExceptionCaught(new IOException("reset"));
+            case "reset at a front" -> {
+                pipelines.get(pipelines.size() - 1).fireUserEventTriggered(InboundDecoder.Event.SOCKET_BROKEN);
+                end("closes");
+            }
             case "silent" -> gateway.pass(Duration.ofSeconds(91));
             case "closes late" -> {
                 gateway.pass(Duration.ofSeconds(61));
@@ -71,7 +76,7 @@ final class RepeatedReleasesTest {
             }
             default -> client.drop();
         }
-        gateway.run();
+        gateway.pass(KnownMessagesWait.CHECK_INTERVAL); // for a SUBSCRIBE that waits
         assertThat(client.isOpen()).isFalse();
     }
 
@@ -99,7 +104,7 @@ final class RepeatedReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"reset", "silent", "closes late", "vanishes"})
+    @ValueSource(strings = {"reset", "reset at a front", "silent", "closes late", "vanishes"})
     void aTimeOutOrABrokenLinkNeverCounts_MQTT_4_4_0_1(String how) {
         for (String each : List.of(how, how, how, "closes", "closes", how, "closes", "closes")) {
             assertThat(reconnect()).startsWith("PUBREL 1");
@@ -160,11 +165,26 @@ final class RepeatedReleasesTest {
         assertThat(reconnect()).isEqualTo(ALL);
         end("reset");
         assertThat(reconnect()).containsExactly("PUBREL 1");
-        gateway.pass(InflightResender.LONGEST_PROBE);
+        gateway.pass(RepeatedReleases.FIRST_PROBE);
         assertThat(client.received()).containsExactly("PUBREL 2", "PUBLISH q1 id=3 dup a later");
         client.send(Bytes.pubAck(3));
         end("closes");
         assertThat(reconnect()).containsExactly("PUBREL 1", "PUBREL 2");
+    }
+
+    /** It stops reading at the PUBREL, and closes 5 s later. Each unread byte makes that a reset. */
+    @Test
+    void aClientThatClosesLateIsNotLockedOut() {
+        List<String> ends = new ArrayList<>();
+        while (givenUp() == 0 && ends.size() < 10) {
+            List<String> written = new ArrayList<>(reconnect());
+            client.send(Bytes.subscribe(9, "a", 2));
+            gateway.pass(Duration.ofSeconds(5));
+            written.addAll(client.received());
+            ends.add(written.equals(List.of("PUBREL 1")) ? "closes" : "reset");
+            end(ends.get(ends.size() - 1));
+        }
+        assertThat(ends).containsExactly("reset", "reset", "reset", "closes", "closes", "closes");
     }
 
     @Test

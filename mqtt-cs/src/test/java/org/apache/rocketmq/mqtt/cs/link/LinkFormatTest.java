@@ -84,6 +84,7 @@ final class LinkFormatTest {
                         "16 000000033a3a31 000000056c696d6974 0000000164"),
                 Arguments.of(LinkFrame.Signal.HEARTBEAT, "08"),
                 Arguments.of(LinkFrame.Signal.INPUT_ENDED, "09"),
+                Arguments.of(LinkFrame.Signal.BROKEN, "17"),
                 Arguments.of(LinkFrame.Signal.MOVE_IF_EASY, "0a"),
                 Arguments.of(LinkFrame.Signal.MOVE, "0b"),
                 Arguments.of(LinkFrame.Signal.PAUSED, "0c"),
