@@ -197,8 +197,7 @@ public final class Gateway implements Launch.Part {
         if (node != null) {
             lines.add(node.role());
         }
-        StorageHealth storage = context.getBean(Storage.class).health();
-        lines.addAll(storage.details(storage.problems()));
+        lines.addAll(context.getBean(Storage.class).health().details());
         allWarnings(settings).forEach(warning -> lines.add("WARN " + warning));
         startWarnings().forEach(warning -> lines.add("WARN " + warning));
         return lines;

@@ -6,7 +6,6 @@ import java.util.Optional;
 import org.apache.rocketmq.mqtt.api.report.SystemSource;
 import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.apache.rocketmq.mqtt.common.port.Store;
-import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +35,7 @@ record OwnStoreHealth(Store store) implements StorageHealth {
     }
 
     @Override
-    public List<String> details(List<BrokerProblem> problems) {
+    public List<String> details() {
         return List.of("storeClass " + name());
     }
 

@@ -68,10 +68,10 @@ record RocketMqHealth(DataServer dataServer, List<String> nameServers) implement
 
     /** A line for each broker, then a line for each problem. */
     @Override
-    public List<String> details(List<BrokerProblem> problems) {
+    public List<String> details() {
         List<String> lines = new ArrayList<>();
         dataServer.brokers().forEach(broker -> lines.add("broker " + broker));
-        problems.forEach(problem -> lines.add((problem.isError() ? "ERROR " : "WARN ") + problem.text()));
+        dataServer.problems().forEach(problem -> lines.add((problem.isError() ? "ERROR " : "WARN ") + problem.text()));
         dataServer.findings().forEach(finding -> lines.add(finding.level() + " " + finding.text()));
         dataServer.topicWarning().ifPresent(warning -> lines.add("WARN " + warning));
         closedTopicsInUse().forEach(problem -> lines.add("WARN " + problem));

@@ -28,7 +28,7 @@ public interface StorageHealth {
     String outage();
 
     /** More lines for the status page. */
-    List<String> details(List<BrokerProblem> problems);
+    List<String> details();
 
     default SystemSource.@Nullable OwnStore ownStore() {
         return null;

@@ -50,7 +50,11 @@ public final class FrameDecoder extends InboundDecoder {
         AMQP_0_9_1
     }
 
-    /** Any other first bytes. @param mistake null if they are of no known protocol, or of another version */
+    /**
+     * Any other first bytes.
+     *
+     * @param mistake null if they are of no known protocol, or of another version
+     */
     public record OtherProtocol(@Nullable String mistake) {}
 
     private static final class Incomplete {

@@ -79,6 +79,9 @@ public final class PacketDecoder extends InboundDecoder {
         Fault fault = headerFault(type, flags);
         boolean mayBeOfMqtt31 = dialect == null && type == PacketType.CONNECT && firstByte != TLS_HANDSHAKE;
         if (fault != null && !mayBeOfMqtt31) {
+            if (dialect == null && KnownProtocol.mayBeginWith(in)) {
+                return null;
+            }
             String mistake = dialect == null ? KnownProtocol.MQTT.mistakeIn(in) : null;
             return fail(mistake == null ? fault : new Fault(fault.kind(), mistake));
         }
