@@ -95,7 +95,11 @@ record GatewayPages(
             lines.add("amqp " + String.join(" ", stage.amqpUrls()));
         }
         metadataProblems().forEach(text -> lines.add("ERROR " + text));
-        lines.addAll(storage.details(stage.brokerProblems(storage)));
+        List<BrokerProblem> ofThisHost = new ArrayList<>(storage.problems());
+        ofThisHost.removeAll(stage.brokerProblems(storage));
+        storage.details().stream()
+                .filter(line -> ofThisHost.stream().noneMatch(problem -> line.endsWith(problem.text())))
+                .forEach(lines::add);
         lines.addAll(stage.groups());
         return new StatusPage(metadata.nodes().self(), readiness(), lines, known.cluster(), peers::isLinked).text();
     }
