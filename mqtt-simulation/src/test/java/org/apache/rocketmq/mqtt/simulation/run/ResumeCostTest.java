@@ -106,6 +106,8 @@ final class ResumeCostTest {
                 steps.add(at(12_000, new Action.Leave(device, Connection.End.DISCONNECTED, 8_000 + i, 0, end, false)));
             }
         }
+        // Both runs must last equally long, because a gateway also sends requests by the clock.
+        steps.add(at(21_000, new Action.Connect(WRITER)));
         return steps;
     }
 
