@@ -24,7 +24,7 @@
   <!-- The start of a process, and commands: -->
   <module name="SuppressionSingleFilter">
     <property name="message" value="from the Host"/>
-    <property name="files" value="\b(Launch|HostedLaunch|InsideBroker|GatewayHook|WarmUp|MemberSettings|PasswdRequests|Restore)\.java$"/>
+    <property name="files" value="\b(Launch|HostedLaunch|InsideBroker|GatewayHook|LogFile|WarmUp|MemberSettings|PasswdRequests|Restore)\.java$"/>
   </module>
   <!-- The launcher, and signatures without a Host that plug-ins use: -->
   <module name="SuppressionSingleFilter">

@@ -106,8 +106,6 @@ final class ResumeCostTest {
                 steps.add(at(12_000, new Action.Leave(device, Connection.End.DISCONNECTED, 8_000 + i, 0, end, false)));
             }
         }
-        // Both runs must last equally long, because a gateway also sends requests by the clock.
-        steps.add(at(21_000, new Action.Connect(WRITER)));
         return steps;
     }
 
@@ -151,11 +149,14 @@ final class ResumeCostTest {
 
     private static long requests(Flavour flavour, int maxLightQueues, List<Step> steps) {
         Map<String, String> settings = Map.of("maxFileLightQueues", String.valueOf(maxLightQueues));
-        Outcome outcome =
-                Run.of(new Plan<>(1, new Variant(List.of(BrokerSetup.plain(flavour)), new TreeMap<>(settings)), steps));
+        Variant variant = new Variant(List.of(BrokerSetup.plain(flavour)), new TreeMap<>(settings));
+        Outcome outcome = Run.of(new Plan<>(1, variant, steps));
         assertThat(outcome.findings()).isEmpty();
+        // Each gateway pings the broker once a second, and the runs that are compared do not last equally long.
+        long pings = variant.topology().size * outcome.simulated().toSeconds();
         return outcome.counts().get("mqtt_broker_requests kind pull")
-                + outcome.counts().get("mqtt_broker_requests kind other");
+                + outcome.counts().get("mqtt_broker_requests kind other")
+                - pings;
     }
 
     private static Step at(long millis, Action action) {
