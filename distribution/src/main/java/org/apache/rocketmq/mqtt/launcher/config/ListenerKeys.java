@@ -78,7 +78,7 @@ final class ListenerKeys {
                     "What encrypts connections; `auto`: BoringSSL, unless clients can have certificates; see docs/guides/tls.md.");
     static final Key<Duration> TLS_HANDSHAKE_TIMEOUT = TLS.key("tlsHandshakeTimeoutMs", "0", Syntax.millis(0, 600_000))
             .describe(
-                    "How long a handshake over TCP may take, before `connectTimeoutMs` begins; 0: that time includes it. The shipped `conf/` has 30000.");
+                    "How long a handshake of TLS or QUIC may take, before `connectTimeoutMs` begins; 0: that time includes it. The shipped `conf/` has 30000.");
     static final Key<Duration> TLS_RELOAD = TLS.key(
                     "tlsReloadSeconds",
                     Long.toString(TlsSettings.DEFAULT_RELOAD.toSeconds()),

@@ -8,11 +8,14 @@ import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.ssl.SniCompletionEvent;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import java.util.Objects;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.apache.rocketmq.mqtt.cs.ChainCheck;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
+import org.apache.rocketmq.mqtt.cs.Opening;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,12 +28,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     private final QuicChannel connection;
     private final ClientChannel client;
+    private final ChainCheck check;
     private String serverName = "";
     private boolean hasFailed;
 
-    ConnectionHandler(QuicChannel connection, ClientChannel client) {
+    ConnectionHandler(QuicChannel connection, ClientChannel client, ChainCheck check) {
         this.connection = connection;
         this.client = client;
+        this.check = check;
     }
 
     @Override
@@ -46,23 +51,22 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        X509Certificate certificate = certificate();
+        Opening.of(client).reach(Opening.Stage.LOGIN);
         try {
-            if (certificate != null) {
-                certificate.checkValidity(); // a resumed TLS session does not
-            }
             ConnectionOrigin known = ConnectionOrigin.of(client);
-            new ConnectionOrigin(known.address(), certificate, serverName, known.tenant()).put(client);
-        } catch (CertificateException e) {
+            new ConnectionOrigin(known.address(), certificate(), serverName, known.tenant()).put(client);
+        } catch (CertificateExpiredException e) {
             fail(Fault.EXPIRED_CERTIFICATE + ": " + e.getMessage());
+        } catch (CertificateException e) {
+            fail(String.valueOf(e.getMessage()));
         }
     }
 
     /** Returns the verified certificate of the client; null if it sent none. */
-    private @Nullable X509Certificate certificate() {
+    private @Nullable X509Certificate certificate() throws CertificateException {
         try {
-            return (X509Certificate)
-                    Objects.requireNonNull(connection.sslEngine()).getSession().getPeerCertificates()[0];
+            return check.certificateOf(
+                    Objects.requireNonNull(connection.sslEngine()).getSession());
         } catch (SSLPeerUnverifiedException e) {
             LOG.trace("remote={} shows no certificate", client.remoteAddress(), e);
             return null;

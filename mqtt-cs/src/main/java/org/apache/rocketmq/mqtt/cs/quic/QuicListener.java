@@ -33,6 +33,7 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.cs.Blocking;
+import org.apache.rocketmq.mqtt.cs.ChainCheck;
 import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.OpenChannels;
 
@@ -60,6 +61,7 @@ public final class QuicListener {
     private final Network network;
     private final Meters meters;
     private final Supplier<SslContext> tls;
+    private final ChainCheck chains;
     private final ServerBootstrap clients;
     private final RetryTokens tokens;
     private final Meters.Counter addressChanges;
@@ -72,11 +74,18 @@ public final class QuicListener {
      * @param tls the current context, of {@link QuicTls}
      * @param clients has the event loops, the options and the handler for the channels of clients
      */
-    public QuicListener(Host host, Network network, Meters meters, Supplier<SslContext> tls, ServerBootstrap clients) {
+    public QuicListener(
+            Host host,
+            Network network,
+            Meters meters,
+            Supplier<SslContext> tls,
+            ChainCheck chains,
+            ServerBootstrap clients) {
         this.host = host;
         this.network = network;
         this.meters = meters;
         this.tls = tls;
+        this.chains = chains;
         this.clients = clients;
         this.tokens = new RetryTokens(host::nanos, host.secrets(), meters);
         this.addressChanges = meters.counter("mqtt_quic_address_changes");
@@ -186,7 +195,7 @@ public final class QuicListener {
                 .pipeline()
                 .addLast(
                         new ClientPaths(connection, sent, closing, addressChanges),
-                        new ConnectionHandler(connection, client));
+                        new ConnectionHandler(connection, client, chains));
     }
 
     /** Refuses new connections. The present ones still need the sockets. */

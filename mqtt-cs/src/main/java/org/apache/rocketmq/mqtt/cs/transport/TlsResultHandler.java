@@ -14,14 +14,13 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.nio.channels.ClosedChannelException;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.apache.rocketmq.mqtt.cs.ChainCheck;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.Opening;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
@@ -44,12 +43,6 @@ final class TlsResultHandler extends ChannelDuplexHandler {
     private boolean failed;
     /** The client has closed TLS. */
     private boolean closed;
-
-    /** Checks the certificates of a client after its handshake, because a resumed session has not. */
-    @FunctionalInterface
-    interface ChainCheck {
-        void run(X509Certificate[] chain) throws CertificateException;
-    }
 
     TlsResultHandler(ChainCheck check) {
         this.check = check;
@@ -76,11 +69,9 @@ final class TlsResultHandler extends ChannelDuplexHandler {
 
     private void storeCertificate(ChannelHandlerContext ctx) {
         try {
-            Certificate[] shown =
-                    ctx.pipeline().get(SslHandler.class).engine().getSession().getPeerCertificates();
-            X509Certificate[] chain = Arrays.copyOf(shown, shown.length, X509Certificate[].class);
-            check.run(chain);
-            ConnectionOrigin.of(ctx.channel()).with(chain[0]).put(ctx.channel());
+            X509Certificate certificate = check.certificateOf(
+                    ctx.pipeline().get(SslHandler.class).engine().getSession());
+            ConnectionOrigin.of(ctx.channel()).with(certificate).put(ctx.channel());
         } catch (SSLPeerUnverifiedException e) {
             LOG.trace("remote={} shows no certificate", ctx.channel().remoteAddress(), e);
         } catch (CertificateException e) {

@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 public record Transport(Listener listener, @Nullable TlsContext tls, int maxPacketSize, Meters meters) {
 
     QuicListener newQuicListener(Host host, Network network, ServerBootstrap clients) {
-        return new QuicListener(host, network, meters, Objects.requireNonNull(tls)::quic, clients);
+        TlsContext context = Objects.requireNonNull(tls);
+        return new QuicListener(host, network, meters, context::quic, context::checkAgain, clients);
     }
 
     /** Whether a connection comes from a load balancer, so that it must begin with a PROXY protocol header. */
@@ -76,9 +77,11 @@ public record Transport(Listener listener, @Nullable TlsContext tls, int maxPack
             Supplier<Boundaries> packets,
             Predicate<String> onForwarded) {
         ConnectionOrigin.of(pipeline.channel()).with(listener.tenant()).put(pipeline.channel());
-        if (tls != null && !listener.isQuic()) { // QUIC has its own TLS
-            Opening.begin(
-                    pipeline.channel(), Objects.requireNonNull(listener.tls()).handshakeTimeout());
+        if (listener.isQuic()) { // QUIC has its own TLS, and no channel before the ClientHello
+            Opening.begin(pipeline.channel(), handshakeTimeout());
+            Opening.of(pipeline.channel()).reach(Opening.Stage.HANDSHAKE);
+        } else if (tls != null) {
+            Opening.begin(pipeline.channel(), handshakeTimeout());
             pipeline.addBefore(next, "tls-start", FirstBytes.ofTls());
             pipeline.addBefore(next, "client-hello", new ClientHelloBuffer(queue));
             pipeline.addBefore(next, "tls", tls.newHandler());
@@ -98,6 +101,10 @@ public record Transport(Listener listener, @Nullable TlsContext tls, int maxPack
                     new WebSocketUpgradeHandler(
                             path, maxPacketSize, request -> admits(pipeline.channel(), request, onForwarded)));
         }
+    }
+
+    private Duration handshakeTimeout() {
+        return Objects.requireNonNull(listener.tls()).handshakeTimeout();
     }
 
     /** Whether only the HTTP request of a connection will tell its client's address. */

@@ -5,7 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramPacket;
@@ -13,6 +20,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +30,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.TenantEntry;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
@@ -37,16 +49,21 @@ import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.BadLink;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
+import org.apache.rocketmq.mqtt.cs.ChainCheck;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.auth.AnonymousAuthenticator;
+import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.front.Front;
 import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
 import org.apache.rocketmq.mqtt.cs.guard.TestLoad;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
+import org.apache.rocketmq.mqtt.cs.quic.QuicListener;
+import org.apache.rocketmq.mqtt.cs.quic.QuicTls;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -515,6 +532,76 @@ final class QuicListenerTest {
             assertThatThrownBy(() -> open(server).login(Bytes.connect("n"))).isInstanceOf(IOException.class);
             await().until(() -> server.faults("tls") >= 2);
             assertThat(server.seen).hasSize(1);
+        }
+    }
+
+    /** The relay loses all answers but the Retry, so the client never finishes its handshake. */
+    @Test
+    void aSlowHandshakeHasItsOwnTimeOutAndIsListed() throws Exception {
+        TlsSettings tls = new TlsSettings(
+                files.certificate(),
+                files.key(),
+                null,
+                TlsSettings.PROTOCOLS,
+                TlsSettings.CIPHERS,
+                TlsSettings.Library.AUTO,
+                Duration.ZERO,
+                true,
+                Duration.ofMillis(300));
+        ConnectSettings.Builder settings =
+                ConnectSettings.builder().with(s -> s.connectTimeout = Duration.ofMillis(200));
+        Set<Integer> lost = IntStream.rangeClosed(-1_000, -2).boxed().collect(Collectors.toSet());
+        try (ServerUnderTest server = new ServerUnderTest(settings, Listener.quic("quic", "127.0.0.1", 0, tls));
+                UdpRelay relay = new UdpRelay(server.address("quic"), lost)) {
+            FutureTask<KwikClient> handshake = new FutureTask<>(() -> new KwikClient(relay.address()));
+            server.with(() -> handshake.cancel(true));
+            new Thread(handshake).start();
+
+            await().until(() -> !server.refused.isEmpty());
+            assertThat(server.refused.get(0).detail())
+                    .isEqualTo("the TLS handshake has timed out (limit: tlsHandshakeTimeoutMs)");
+        }
+    }
+
+    /** The check after the handshake is the only one that a resumed session passes. */
+    @Test
+    void checksTheChainOfAClientAfterItsHandshake() throws Exception {
+        TestIdentity device = authority.client("device");
+        TestIdentity gateway = authority.server("gateway");
+        SslContext tls = QuicTls.context(
+                gateway.key(),
+                List.of(gateway.certificate()),
+                InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0],
+                ClientAuth.REQUIRE);
+        ChainCheck check = chain -> {
+            throw new CertificateException("no valid list for " + chain[0].getSubjectX500Principal());
+        };
+        CompletableFuture<Fault> fault = new CompletableFuture<>();
+        EventLoopGroup loops = Network.system().newLoops(1, "quic");
+        ServerBootstrap clients = new ServerBootstrap().group(loops).childHandler(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+                if (event instanceof Fault found) {
+                    fault.complete(found);
+                    Future<?> unused = ctx.close();
+                }
+            }
+        });
+        QuicListener listener =
+                new QuicListener(Host.system(), Network.system(), new CountingMeters(), () -> tls, check, clients);
+        try {
+            InetSocketAddress address = listener.bind(new InetSocketAddress("127.0.0.1", 0), loop -> loop);
+
+            assertThatThrownBy(() -> new KwikClient(KwikClient.builder(address)
+                                    .clientCertificate(device.certificate())
+                                    .clientCertificateKey(device.key()))
+                            .login(Bytes.connect("c")))
+                    .isInstanceOf(IOException.class);
+
+            assertThat(fault).isCompletedWithValue(new Fault(Fault.Kind.TLS, "no valid list for CN=device"));
+        } finally {
+            listener.close();
+            loops.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
         }
     }
 
