@@ -36,6 +36,7 @@ public final class Checks {
         new OrderCheck(history, excuses, verdict).run();
         new CauseCheck(history, excuses, verdict).run();
         new PacketOrderCheck(history, excuses, verdict).run();
+        new FirmwareCheck(history, excuses, verdict).run();
         new DeadLetterCheck(history, excuses, verdict).run();
         new JobCheck(history, excuses, verdict).run();
         new ParcelCheck(history, excuses, verdict).run();

@@ -78,6 +78,8 @@ enum Excuse {
     QOS_CHANGED,
     /** When a client leaves, a stored session sends the rest of its waiting messages again. */
     WITHDRAWN,
+    /** A message of QoS 2 that is discarded in flight still gets its PUBREL (differences.md). */
+    DISCARDED_IN_FLIGHT,
     /** Each CONNECT takes the session over [MQTT-3.1.4-2]. */
     LATE_CONNECT,
     /** The messages of a client wait for the will of its last connection. */

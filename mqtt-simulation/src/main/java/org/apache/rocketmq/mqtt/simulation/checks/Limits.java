@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.simulation.checks;
 import java.time.Duration;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.simulation.history.Profile;
 
 /**
  * The settings on which the guarantees depend.
@@ -23,4 +24,9 @@ public record Limits(
         int maxInflight,
         int maxBeforeFirstAnswer,
         Set<Feature> features,
-        boolean keepsAcknowledged) {}
+        boolean keepsAcknowledged) {
+    /** How many messages of QoS 1 and 2 a client may have in flight. */
+    int window(Profile client) {
+        return client.isMqtt5() ? Math.min(client.window(), maxInflight) : maxInflight;
+    }
+}

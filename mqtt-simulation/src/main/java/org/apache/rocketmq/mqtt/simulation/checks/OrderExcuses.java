@@ -158,9 +158,7 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
     /** The gateway may have found the client's window or socket full. */
     Optional<Excuse> noRoom(Connection connection, long from, long to) {
         long since = from - SECOND / 10; // acknowledgements that were on their way
-        int window = connection.client.isMqtt5()
-                ? Math.min(connection.client.window(), limits.maxInflight())
-                : limits.maxInflight();
+        int window = limits.window(connection.client);
         return Excuse.CLIENT_STALLED
                 .when(connection.isStalled(since, to))
                 .or(() -> Excuse.PATH_BROKEN.when(faults.hitPath(connection, from, to)))

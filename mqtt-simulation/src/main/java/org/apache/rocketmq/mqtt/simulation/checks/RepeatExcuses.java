@@ -12,12 +12,15 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_C
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Session;
+import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 
 /** When a message may be stored or delivered twice. */
 record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
@@ -41,6 +44,58 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
         return secondCopy(second)
                 .or(() -> Excuse.DELIVERED_BEFORE_STORED.when(wasOfferedAtFault(first)))
                 .or(() -> first.qos == 2 && second.qos == 2 ? Optional.empty() : progressLost(first, second, shared));
+    }
+
+    /** For a PUBREL that comes again, although a gateway has read its PUBCOMP. */
+    Optional<Excuse> completionLost(long completed, long repeated) {
+        return Excuse.GATEWAY_AWAY
+                .when(faults.hitLease(ANY, completed, repeated))
+                .or(() -> Excuse.PEERS_APART.when(faults.hit(ANY, completed, repeated, PEER_CUT)));
+    }
+
+    /**
+     * For a PUBREL that frees a packet ID which a failed gateway had reserved (ADR 050). A client of MQTT 3.x gets it only
+     * if that gateway may have sent it a message with this ID.
+     */
+    Optional<Excuse> reservedId(Connection connection, long released) {
+        Session session = Objects.requireNonNull(connection.session);
+        return faults.during(
+                        ANY,
+                        session.connections.get(0).opened,
+                        connection.accepted,
+                        GATEWAY_CRASHED,
+                        GATEWAY_PAUSED,
+                        META_CUT,
+                        PEER_CUT)
+                .map(Disturbance::from)
+                .min(Long::compare)
+                .flatMap(failed -> Excuse.GATEWAY_AWAY
+                        .when(session.client.isMqtt5() || mayHaveSent(session, failed, released))
+                        .or(() -> Excuse.EARLIER_RELEASE.when(!limits.features().contains(Feature.FORMAT_6))));
+    }
+
+    /** For the PUBREL of a message that an earlier connection may have carried, and that is too old or no longer retained. */
+    Optional<Excuse> discardedInFlight(Connection connection) {
+        List<Subscription> earlier = Objects.requireNonNull(connection.session).subscriptions.stream()
+                .filter(subscription -> subscription.requested < connection.opened)
+                .toList();
+        return Excuse.DISCARDED_IN_FLIGHT.when(causes.history().messages.stream()
+                .filter(message -> message.qos == 2 && (message.mustBeDiscarded || message.retain))
+                .filter(message -> message.sent < connection.accepted)
+                .anyMatch(message -> earlier.stream().anyMatch(subscription -> subscription.matches(message))));
+    }
+
+    private boolean mayHaveSent(Session session, long failed, long until) {
+        return session.subscriptions.stream()
+                .anyMatch(subscription -> subscription.cancelRequested < until
+                        || causes.history().messages.stream()
+                                .anyMatch(message -> message.qos == 2
+                                        && message.sent > subscription.requested
+                                        && message.sent < until
+                                        && subscription.matches(message)
+                                        && message.deliveries.stream()
+                                                .noneMatch(each ->
+                                                        each.connection.session == session && each.at < failed)));
     }
 
     /** A service's message came before its copy, and its gateway then lost the broker or its sure lease. */

@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.wire.ClientSession;
 import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
+import org.apache.rocketmq.mqtt.simulation.history.FlowPacket;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Request;
 import org.apache.rocketmq.mqtt.simulation.history.Session;
@@ -136,6 +137,9 @@ final class DeviceSession {
         int qos = packet.fixedHeader().qosLevel().value();
         int id = packet.variableHeader().packetId();
         byte[] payload = ByteBufUtil.getBytes(packet.payload());
+        if (qos == 0 && packet.fixedHeader().isDup()) { // [MQTT-3.3.1-2]
+            environment.protocolError(link.connection, DecodedPackets.describe(packet));
+        }
         boolean isNew = state.receive(qos, id);
         if (isNew && qos == 2) {
             payloads.put(id, payload);
@@ -149,8 +153,10 @@ final class DeviceSession {
         }
         if (qos > 0) {
             link.connection.windowUses.add(environment.now());
+            note(qos == 1 ? FlowPacket.Type.PUBLISH_1 : FlowPacket.Type.PUBLISH_2, id);
             acknowledgements.send(id, qos, () -> {
                 delivery.ifPresent(arrival -> arrival.acknowledged = environment.now());
+                note(qos == 1 ? FlowPacket.Type.PUBACK : FlowPacket.Type.PUBREC, id);
                 link.acknowledge(ClientSession.answerTo(qos), id);
             });
         }
@@ -162,7 +168,13 @@ final class DeviceSession {
             Optional.ofNullable(unreleased.remove(id)).ifPresent(arrival -> arrival.released = ++releases);
         }
         link.connection.windowUses.add(environment.now());
+        note(FlowPacket.Type.PUBREL, id);
+        note(FlowPacket.Type.PUBCOMP, id);
         link.acknowledge(ServerPacket.PUBCOMP, id);
+    }
+
+    private void note(FlowPacket.Type type, int id) {
+        link.connection.flowPackets.add(new FlowPacket(type, id, environment.now()));
     }
 
     private Optional<Delivery> record(Connection connection, MqttPublishMessage packet, byte[] payload) {

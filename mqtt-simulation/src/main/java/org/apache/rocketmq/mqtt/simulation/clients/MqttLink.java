@@ -120,6 +120,9 @@ final class MqttLink extends Link<MqttMessage> {
         if (awaitsConnAck != (type == MqttMessageType.CONNACK)) { // [MQTT-3.2.0-1]
             environment.protocolError(connection, "an unexpected " + DecodedPackets.describe(packet));
         }
+        if (type == MqttMessageType.DISCONNECT && !packets.mqtt5()) {
+            environment.protocolError(connection, "a DISCONNECT, which only servers of MQTT 5.0 send");
+        }
         awaitsConnAck = false;
         if (type == MqttMessageType.PINGRESP) {
             pings.remove().answer(environment.now());

@@ -40,6 +40,9 @@ public final class Connection {
     /** When a PUBLISH or PUBREL arrived that takes a place in the client's window. */
     public final List<Long> windowUses = new ArrayList<>();
 
+    /** Also those of repeats, which are no {@link Delivery}. */
+    public final List<FlowPacket> flowPackets = new ArrayList<>();
+
     /** When it last got an empty message on a topic. */
     public final Map<String, Long> cleared = new HashMap<>();
 

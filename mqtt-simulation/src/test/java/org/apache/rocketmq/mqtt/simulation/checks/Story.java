@@ -35,7 +35,7 @@ final class Story {
                     1,
                     Set.of("firstLevel"),
                     32,
-                    0,
+                    20,
                     Feature.compatibleWith("none"),
                     false),
             () -> faults);
