@@ -16,6 +16,12 @@ import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
 final class ProbeClient implements SessionClient.Listener {
     private static final int TIMEOUT_MILLIS = 3_000;
 
+    /**
+     * A name returns after ten minutes, when its route has long ended. Each name keeps a light queue, and new names without
+     * end would use up the broker's budget in the second round of the faults.
+     */
+    private static final int NAMES = 600;
+
     private final Recorder recorder;
     private final int node;
     private final double begun;
@@ -33,9 +39,9 @@ final class ProbeClient implements SessionClient.Listener {
         this.mqtt = new MqttClient(servers, 0, () -> node - 1, () -> servers.connect(name, 0, true), 1, this);
     }
 
-    /** @param number new for this node, so that the filter is new to the cluster */
+    /** @param number counts the probes of this node, so that the filter has no route yet */
     static void start(MqttServers servers, Recorder recorder, int node, long number) {
-        ProbeClient probe = new ProbeClient(servers, recorder, node, "probe-" + node + "-" + number);
+        ProbeClient probe = new ProbeClient(servers, recorder, node, "probe-" + node + "-" + number % NAMES);
         servers.loop(0).execute(() -> {
             probe.mqtt.after(TIMEOUT_MILLIS, probe::end);
             probe.mqtt.subscribe(probe.topic, 1);
