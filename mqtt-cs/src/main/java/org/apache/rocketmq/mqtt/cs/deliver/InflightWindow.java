@@ -6,7 +6,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import org.apache.rocketmq.mqtt.common.internal.state.RetainedReference;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -286,7 +285,7 @@ final class InflightWindow {
     }
 
     private void resend(List<Delivery> deliveries, InflightResender.Options options, Runnable onSent) {
-        resender = new InflightResender(context, inflight(), options, this::repeatRelease, this::drop, onRoom);
+        resender = new InflightResender(context, inflight(), options, this::repeatRelease, this::dropResent, onRoom);
         int allowed = allowance;
         useAllowance((int) deliveries.stream().filter(each -> !each.released()).count());
         resender.start(deliveries, allowed, releases == null ? null : releases.sentAlone(), onSent);
@@ -396,20 +395,29 @@ final class InflightWindow {
         }
     }
 
-    /** A message in flight cannot be sent again. */
+    /** A message in flight cannot be sent, and the client holds no packet ID for it: it is unsent, or has QoS 1. */
     private void drop(Delivery delivery, Omission why) {
-        context.omissions.reportNotRepeated(delivery, why);
-        context.receipts.forget(delivery.packetId());
-        if (delivery.qos() == Qos.EXACTLY_ONCE
-                && (why == Omission.DENIED
-                        || why == Omission.TOO_OLD
-                        || why == Omission.DISALLOWED_TOPIC
-                        || (delivery.source() instanceof Delivery.Held held && RetainedReference.is(held)))) {
+        forget(delivery, why);
+        inflight().remove(delivery.packetId());
+        completed(delivery.packetId());
+    }
+
+    /**
+     * A message of an earlier connection cannot be sent again, for example because its broker has lost it. With QoS 2, the
+     * client may have it, and only its PUBREC is lost. It then holds the packet ID until a PUBREL, whatever the reason was.
+     */
+    private void dropResent(Delivery delivery, Omission why) {
+        if (delivery.qos() == Qos.EXACTLY_ONCE && context.receiver.isClient()) {
+            forget(delivery, why);
             releaseUnsent(delivery.packetId());
         } else {
-            inflight().remove(delivery.packetId());
-            completed(delivery.packetId());
+            drop(delivery, why);
         }
+    }
+
+    private void forget(Delivery delivery, Omission why) {
+        context.omissions.reportNotRepeated(delivery, why);
+        context.receipts.forget(delivery.packetId());
     }
 
     /** The client may have the message, and would ignore the next one with this packet id [MQTT-4.3.3-2]. */

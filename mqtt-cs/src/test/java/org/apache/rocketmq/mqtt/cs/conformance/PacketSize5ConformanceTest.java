@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.conformance;
 
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubAck;
+import static org.apache.rocketmq.mqtt.cs.Bytes.pubComp;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubRel;
 import static org.apache.rocketmq.mqtt.cs.Bytes5.connect;
 import static org.apache.rocketmq.mqtt.cs.Bytes5.maximumPacketSize;
@@ -113,7 +114,10 @@ final class PacketSize5ConformanceTest {
                 publish("a", "x".repeat(200), 1, 7), publish("a", "x".repeat(200), 2, 8), publish("a", "small", 1, 9));
         client.drop();
         client = StoredSession5.resume(gateway, maximumPacketSize(100), receiveMaximum(1));
-        assertThat(StoredSession5.afterConnAck(client)).containsExactly("PUBLISH q1 id=3 dup a small");
+        // The last connection has got the message of QoS 2, so the client holds its ID [MQTT-4.3.3-2].
+        assertThat(StoredSession5.afterConnAck(client)).containsExactly("PUBREL 2 0x00");
+        client.send(pubComp(2));
+        assertThat(received(client)).containsExactly("PUBLISH q1 id=3 dup a small");
         client.drop();
         assertThat(StoredSession5.afterConnAck(StoredSession5.resume(gateway)))
                 .containsExactly("PUBLISH q1 id=3 dup a small");

@@ -67,6 +67,19 @@ final class PersistentSessionTest {
         gateway = new TestGateway(fakes, ConnectSettings.builder());
     }
 
+    /** The client may hold the ID, and would take the next message with that ID for a repeat. */
+    @Test
+    void releasesThePacketIdOfAMessageThatTheBrokerHasLost_MQTT_4_3_3_2() {
+        TestClient client = fresh();
+        client.subscribe("a", 2);
+        gateway.store("a", "lost", 2);
+        assertThat(client.received()).containsExactly("PUBLISH q2 id=1 a lost");
+        client.drop();
+        fakes.store.lose(fakes.store.queueOf(new TopicFilter("a")));
+
+        assertThat(connectAs("c").received()).containsExactly(PRESENT, "PUBREL 1");
+    }
+
     @Test
     void setsSessionPresentInConnack_MQTT_3_2_2_2_MQTT_3_2_2_3() {
         fresh().drop();

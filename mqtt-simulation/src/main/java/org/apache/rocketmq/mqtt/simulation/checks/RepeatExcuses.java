@@ -10,6 +10,7 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWA
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.INDEX_LAG;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
 import java.util.List;
@@ -80,7 +81,11 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                 .filter(subscription -> subscription.requested < connection.opened)
                 .toList();
         return Excuse.DISCARDED_IN_FLIGHT.when(causes.history().messages.stream()
-                .filter(message -> message.qos == 2 && (message.mustBeDiscarded || message.retain))
+                .filter(message -> message.qos == 2)
+                .filter(message -> message.mustBeDiscarded
+                        || message.retain
+                        || message.destroyed
+                        || message.entryDestroyed != NEVER)
                 .filter(message -> message.sent < connection.accepted)
                 .anyMatch(message -> earlier.stream().anyMatch(subscription -> subscription.matches(message))));
     }
