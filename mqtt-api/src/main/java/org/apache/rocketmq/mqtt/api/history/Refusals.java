@@ -37,7 +37,8 @@ public final class Refusals {
     private long second;
     private int eventsInSecond;
 
-    private record Kind(String client, String address, RefusalReason reason) {}
+    /** @param cause tells failed handshakes apart, which have no client ID and often share an address; otherwise empty */
+    private record Kind(String client, String address, RefusalReason reason, String cause) {}
 
     private static final class Count {
         private final long firstMillis;
@@ -80,8 +81,9 @@ public final class Refusals {
     }
 
     public void add(RefusedConnection refused) {
-        Kind kind = new Kind(cut(refused.client()), refused.address(), refused.reason());
-        ClientEvent event = count(kind, cut(PlainText.of(refused.detail(), '?')));
+        String detail = cut(PlainText.of(refused.detail(), '?'));
+        String cause = refused.reason() == RefusalReason.TLS_FAILED ? detail : "";
+        ClientEvent event = count(new Kind(cut(refused.client()), refused.address(), refused.reason(), cause), detail);
         if (event != null && events.areUsed()) {
             events.add(event);
         }

@@ -62,6 +62,17 @@ final class RefusalsTest {
     }
 
     @Test
+    void failedHandshakesBehindOneAddressDoNotHideEachOther() {
+        for (String cause : List.of("no certificate", "an old version", "no certificate")) {
+            refusals.add(new RefusedConnection("", "192.0.2.1", RefusalReason.TLS_FAILED, cause));
+        }
+
+        assertThat(refusals.all("one"))
+                .extracting(each -> each.count() + " x " + each.detail())
+                .containsExactlyInAnyOrder("2 x no certificate", "1 x an old version");
+    }
+
+    @Test
     void aConnectionWithoutAClientIdIsAnEventToo() {
         refuse("");
 

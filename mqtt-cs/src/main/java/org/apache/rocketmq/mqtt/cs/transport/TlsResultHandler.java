@@ -95,7 +95,7 @@ final class TlsResultHandler extends ChannelDuplexHandler {
                 return Fault.EXPIRED_CERTIFICATE + ": " + each.getMessage();
             }
         }
-        String message = cause instanceof NotSslRecordException ? "not TLS" : Causes.of(cause);
+        String message = cause instanceof NotSslRecordException ? "not TLS" : HandshakeCauses.explain(Causes.of(cause));
         return message.substring(0, Math.min(message.length(), 500));
     }
 

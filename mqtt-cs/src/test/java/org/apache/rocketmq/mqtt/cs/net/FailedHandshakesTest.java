@@ -5,14 +5,18 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.bytes;
 import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
 import static org.apache.rocketmq.mqtt.cs.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLSocket;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -142,6 +146,31 @@ final class FailedHandshakesTest {
         send("tls", PART_OF_HELLO).close();
 
         expect(RefusalReason.TLS_FAILED, "the client has closed the connection during the TLS handshake");
+    }
+
+    @Test
+    void explainsWhyTheLibrariesDidNotAgree(@TempDir Path folder) throws IOException {
+        start(LONG, LONG);
+
+        failHandshake(
+                TestAuthority.in(folder, "other"), socket -> socket.setEnabledProtocols(new String[] {"TLSv1.2"}));
+        expect(RefusalReason.TLS_FAILED, "the client does not trust the server's certificate (");
+        failHandshake(
+                authority,
+                socket -> socket.setEnabledCipherSuites(new String[] {"TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA"}));
+        expect(RefusalReason.TLS_FAILED, "the client has no suite of tlsCiphers (");
+    }
+
+    /** Keeps the socket open, because a close with unread bytes would reset the connection and lose the alert. */
+    private void failHandshake(TestAuthority trusted, Consumer<SSLSocket> limit) throws IOException {
+        InetSocketAddress tls = address("tls");
+        try (Socket plain = new Socket(tls.getAddress(), tls.getPort())) {
+            SSLSocket socket = (SSLSocket)
+                    trusted.trusting(null).getSocketFactory().createSocket(plain, "localhost", tls.getPort(), false);
+            limit.accept(socket);
+            assertThatIOException().isThrownBy(socket::startHandshake);
+            await().until(() -> !server.refused.isEmpty());
+        }
     }
 
     @Test
