@@ -52,6 +52,7 @@ final class MemberConnection implements MemberLink, MemberProbes.Target {
     private final Executor closer;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
+    private final AtomicLong requests = new AtomicLong();
     private final AtomicLong answers = new AtomicLong();
     private final Set<Lane> probing = ConcurrentHashMap.newKeySet();
 
@@ -79,6 +80,7 @@ final class MemberConnection implements MemberLink, MemberProbes.Target {
 
     @Override
     public CompletionStage<ByteBuffer> send(Kind kind, byte[] request) {
+        requests.incrementAndGet();
         Lane lane = kind == Kind.QUERY ? Lane.QUERIES : Lane.STATE;
         RaftClientRequest.Type type = switch (kind) {
             case ENTRY -> RaftClientRequest.writeRequestType();
@@ -98,6 +100,7 @@ final class MemberConnection implements MemberLink, MemberProbes.Target {
      */
     @Override
     public void probe(byte[] request) {
+        requests.incrementAndGet();
         probe(Lane.STATE, request);
         if (hasWorkingLane()) {
             probe(Lane.QUERIES, request);
@@ -119,6 +122,11 @@ final class MemberConnection implements MemberLink, MemberProbes.Target {
                         LOG.trace("probed member={} lane={}", peer, lane, fault);
                     });
         }
+    }
+
+    @Override
+    public long requests() {
+        return requests.get();
     }
 
     @Override

@@ -20,15 +20,26 @@ final class MemberProbes {
     /** Counts checks, so that a pause of this process does not look like silence of a member. */
     static final int SILENT_CHECKS = 2;
 
+    /**
+     * While all members answer, only one of so many checks sends probes. Each costs a cold JVM about 2 ms, and a round in
+     * each second would take as much as the log entries of a returning fleet. The leader needs none to be found silent,
+     * because the gateway asks it something in each second.
+     */
+    static final int CHECKS_PER_QUIET_ROUND = 5;
+
     private final String node;
     private final Map<String, ? extends Target> members;
     private final Map<String, Probed> probed = new HashMap<>();
+    private int checksUntilRound;
 
     /** The connections to one member. */
     interface Target {
 
         /** Sends an encoded probe on each connection that has none under way. */
         void probe(byte[] request);
+
+        /** Counts all requests, also those that are no probes. */
+        long requests();
 
         /** Counts the answers to all requests, because a probe can wait behind others. */
         long answers();
@@ -39,10 +50,9 @@ final class MemberProbes {
 
     private static final class Probed {
         final Target member;
+        long requests;
         long answers;
-
-        /** The first check comes before the first probe. */
-        int silentChecks = -1;
+        int silentChecks;
 
         Probed(Target member) {
             this.member = member;
@@ -55,9 +65,12 @@ final class MemberProbes {
         /** @return whether the member answers again after it was not reached */
         boolean countAnswers() {
             boolean wasUnreached = isUnreached();
-            long now = member.answers();
-            silentChecks = now == answers ? Math.min(silentChecks + 1, SILENT_CHECKS) : 0;
-            answers = now;
+            long asked = member.requests();
+            long answered = member.answers();
+            boolean isSilent = answered == answers && (asked != requests || silentChecks > 0);
+            silentChecks = isSilent ? Math.min(silentChecks + 1, SILENT_CHECKS) : 0;
+            requests = asked;
+            answers = answered;
             return wasUnreached && !isUnreached();
         }
 
@@ -83,6 +96,15 @@ final class MemberProbes {
             // After a cut, TCP revives the connections seconds apart. The leader must not give way for being the last.
             probed.values().stream().filter(Probed::isUnreached).forEach(Probed::startAgain);
         }
+        boolean isAnySilent = probed.values().stream().anyMatch(each -> each.silentChecks > 0);
+        if (--checksUntilRound <= 0 || isAnySilent || hasAnyReturned) {
+            // After a fault, one more round opens the second connection to a member.
+            checksUntilRound = isAnySilent || hasAnyReturned ? 1 : CHECKS_PER_QUIET_ROUND;
+            probeAll();
+        }
+    }
+
+    private void probeAll() {
         Set<String> unreached = probed.entrySet().stream()
                 .filter(each -> each.getValue().isUnreached())
                 .map(Map.Entry::getKey)

@@ -16,7 +16,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
  */
 final class ReceivedProbes {
 
-    /** More than two pauses between the probes of a gateway. */
+    /** More than two pauses between the probes of a member, or of a gateway that has a complaint. */
     static final Duration KEPT = Duration.ofMillis(2_500);
 
     /** Further senders are ignored. */

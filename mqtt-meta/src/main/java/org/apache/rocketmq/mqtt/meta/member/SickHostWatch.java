@@ -65,6 +65,9 @@ final class SickHostWatch implements AutoCloseable {
 
     private volatile List<String> others = List.of();
 
+    /** Of the thread {@code mqtt-meta-watch}. */
+    private long checks;
+
     /** @param isFit whether this member could lead, apart from what this class finds */
     SickHostWatch(MetaSettings settings, DiskRoom room, DiskTimer.Disk disk, BooleanSupplier isFit, Host host) {
         this.self = RaftMembers.self(settings);
@@ -87,10 +90,12 @@ final class SickHostWatch implements AutoCloseable {
     }
 
     /** Synchronized with {@link #close}, after which the pools refuse tasks. */
-    private synchronized void measureAndAsk(List<String> members, MemberReports.Network network) {
+    private synchronized void measureAndAsk(boolean asks, MemberReports.Network network) {
         if (!askers.isShutdown()) {
             timer.check();
-            reports.ask(self, members, network);
+            if (asks) {
+                reports.ask(self, others, network);
+            }
         }
     }
 
@@ -100,7 +105,8 @@ final class SickHostWatch implements AutoCloseable {
         others = info.isAlive() && voters.contains(self)
                 ? voters.stream().filter(member -> !member.equals(self)).toList()
                 : List.of();
-        measureAndAsk(others, network);
+        // Only a leader decides, and needs fresh reports. For a follower, recent ones are enough.
+        measureAndAsk(info.isLeader() || checks++ % 2 == 0, network);
         unreached.check(view(RECENT), probes.members());
         PartitionView view = view(FRESH);
         resignation

@@ -20,13 +20,20 @@ final class MemberProbesTest {
     private static final class Member implements MemberProbes.Target {
         final List<MemberRequest> received = new ArrayList<>();
         boolean isCutOff;
+        long requests;
         long answers;
         int disconnections;
 
         @Override
         public void probe(byte[] request) {
             received.add(MemberRequest.CODEC.decode(request));
+            requests++;
             answers += isCutOff ? 0 : 1;
+        }
+
+        @Override
+        public long requests() {
+            return requests;
         }
 
         @Override
@@ -76,6 +83,28 @@ final class MemberProbesTest {
         assertNextProbeNames("a:1");
         assertThat(leader.disconnections).isOne();
         assertThat(follower.disconnections).isZero();
+    }
+
+    @Test
+    void membersThatAnswerGetFewProbes() {
+        for (int i = 0; i < 3 * MemberProbes.CHECKS_PER_QUIET_ROUND; i++) {
+            assertNextProbeNames();
+        }
+
+        assertThat(follower.received).hasSize(3);
+    }
+
+    @Test
+    void aLeaderThatFallsSilentBetweenTwoRoundsIsReportedAsSoon() {
+        assertNextProbeNames();
+        assertNextProbeNames();
+        leader.isCutOff = true;
+        leader.requests++;
+
+        for (int i = 1; i < MemberProbes.SILENT_CHECKS; i++) {
+            assertNextProbeNames();
+        }
+        assertNextProbeNames("a:1");
     }
 
     @Test
