@@ -404,7 +404,7 @@ final class InflightWindow {
 
     /**
      * A message of an earlier connection cannot be sent again, for example because its broker has lost it. With QoS 2, the
-     * client may have it, and only its PUBREC is lost. It then holds the packet ID until a PUBREL, whatever the reason was.
+     * client may have it, and only its PUBREC is lost. The client keeps that packet ID until it gets a PUBREL.
      */
     private void dropResent(Delivery delivery, Omission why) {
         if (delivery.qos() == Qos.EXACTLY_ONCE && context.receiver.isClient()) {
