@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench;
 
+import javax.net.ssl.SSLException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +17,7 @@ class BenchTest {
     }
 
     @Test
-    void takesDefaultsFlagsAndSeveralPorts() throws UsageException {
+    void takesDefaultsFlagsAndSeveralPorts() throws UsageException, SSLException {
         Options options = parse("--json", "--port", "1,2", "--password", "x");
         assertThat(options.on("json")).isTrue();
         try (MqttServers servers = options.servers()) {
@@ -27,7 +28,7 @@ class BenchTest {
     }
 
     @Test
-    void speaksTheChosenVersion() throws UsageException {
+    void speaksTheChosenVersion() throws UsageException, SSLException {
         try (MqttServers servers = parse().servers();
                 MqttServers mqtt5 = parse("--mqtt", "5").servers();
                 MqttServers others = Options.of("drain").servers()) {

@@ -15,7 +15,6 @@ import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
 import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
-import org.apache.rocketmq.mqtt.bench.mqtt.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +29,7 @@ public record ConnectTest(boolean hold) implements Scenario {
     @Override
     public void run(Options options, Report report) throws Exception {
         ServerFigures figures = ServerFigures.of(options);
-        try (MqttServers servers = options.servers(options.get("port"), Transport.of(options.get("over")))) {
+        try (MqttServers servers = options.servers()) {
             figures.begin();
             if (hold) {
                 new Clients(options, servers, "clean", options.number("n")).hold(figures, report);

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.bench.load;
 
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
-import org.apache.rocketmq.mqtt.bench.mqtt.Transport;
 
 /**
  * Clients at a fixed rate, or at the rate that a fixed number of messages in flight reaches.
@@ -27,8 +26,7 @@ public record LoadTest(String name) implements Scenario {
             String fleet = isFleet ? options.fleetName() : "";
             Topology topology =
                     topology(options, isFleet ? options.get("first") + "/" + fleet : options.topicPrefix(name));
-            Transport transport = options.has("over") ? Transport.of(options.get("over")) : Transport.TCP;
-            try (MqttServers servers = options.servers(options.get("port"), transport);
+            try (MqttServers servers = options.servers();
                     LoadClients clients = new LoadClients(
                                     persistent ? topology.persistent() : topology,
                                     new LoadClients.Settings(options.number("size"), !persistent, false, fleet),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.load;
 
+import javax.net.ssl.SSLException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -191,8 +192,8 @@ public final class Options {
         return number(get("qos-sub").isEmpty() ? "qos" : "qos-sub");
     }
 
-    public MqttServers servers() throws UsageException {
-        return servers(get("port"), Transport.TCP);
+    public MqttServers servers() throws UsageException, SSLException {
+        return servers(get("port"), has("over") ? Transport.of(get("over")) : Transport.TCP);
     }
 
     /** @param ports separated by commas */

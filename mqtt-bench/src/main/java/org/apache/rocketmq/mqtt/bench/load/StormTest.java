@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
-import org.apache.rocketmq.mqtt.bench.mqtt.Transport;
 
 /**
  * A whole fleet connects at once, as it does after an outage. The report has a row for each phase. Afterwards, a
@@ -25,7 +24,7 @@ public record StormTest() implements Scenario {
         if (phases.contains("restart") && options.get("restart-command").isEmpty()) {
             throw new UsageException("the phase restart needs --restart-command");
         }
-        try (MqttServers servers = options.servers(options.get("port"), Transport.of(options.get("over")));
+        try (MqttServers servers = options.servers();
                 StormFleet fleet = new StormFleet(servers, options);
                 StormBystander bystander = new StormBystander(fleet);
                 StormStates dashboard = new StormStates(fleet, "dashboard", false)) {
