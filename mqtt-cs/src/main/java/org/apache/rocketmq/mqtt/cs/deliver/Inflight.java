@@ -158,6 +158,7 @@ final class Inflight {
     /** Adds a message of QoS 2 under the reserved packet id. */
     Delivery addReserved(Source source, long nowMillis) {
         Delivery delivery = new Delivery(reservedId, Qos.EXACTLY_ONCE, false, source);
+        continueBehind(reservedId);
         reservedId = 0;
         isReservedIdInherited = false;
         put(delivery, nowMillis);
@@ -167,7 +168,17 @@ final class Inflight {
     /** Adds a message that was in flight on the client's last connection. */
     void restore(Delivery delivery) {
         put(delivery, 0);
-        lastId = delivery.packetId();
+        continueBehind(delivery.packetId());
+    }
+
+    /**
+     * The next packet ids follow one that an earlier connection has chosen, so that it is not used again soon. MQTT-C keeps
+     * the PUBREC of a completed message in its buffer, and would ignore a new message with that id as a repeat.
+     */
+    private void continueBehind(int packetId) {
+        if (lastId == 0 || Math.floorMod(packetId - lastId, LAST_PACKET_ID) < LAST_PACKET_ID / 2) {
+            lastId = packetId;
+        }
     }
 
     private void put(Delivery delivery, long sentAtMillis) {

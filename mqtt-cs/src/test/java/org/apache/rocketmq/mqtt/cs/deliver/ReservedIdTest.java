@@ -194,7 +194,7 @@ final class ReservedIdTest {
         crash();
         reconnect();
         next.store(message(3));
-        assertThat(received()).containsExactly("PUBREL 3", "PUBLISH q2 id=1 a m3");
+        assertThat(received()).containsExactly("PUBREL 3", "PUBLISH q2 id=4 a m3");
     }
 
     @Test

@@ -36,6 +36,7 @@ record FirmwareCheck(History history, Excuses excuses, Verdict verdict) {
                 subAckFirst(session);
                 for (Connection connection : session.connections) {
                     qos2Once(connection);
+                    freshPacketIds(connection);
                     window(connection);
                     firstAnswer(connection);
                     pubAckFirst(session, connection);
@@ -103,6 +104,24 @@ record FirmwareCheck(History history, Excuses excuses, Verdict verdict) {
                         () -> describe(connection, packet) + " for the second time");
             } else if (packet.type() == FlowPacket.Type.PUBREL) {
                 unreleased.remove(packet.packetId());
+            }
+        }
+    }
+
+    /** MQTT-C ignores a message of QoS 2 while its buffer has an earlier PUBREC with that ID. No run uses up all IDs. */
+    private void freshPacketIds(Connection connection) {
+        Set<Integer> received = new HashSet<>();
+        Set<Integer> completed = new HashSet<>();
+        for (FlowPacket packet : connection.flowPackets) {
+            int id = packet.packetId();
+            if (packet.type() == FlowPacket.Type.PUBLISH_2) {
+                received.add(id);
+                verdict.check(
+                        "packet-id-reused",
+                        !completed.contains(id),
+                        () -> describe(connection, packet) + ", which it had completed on this connection");
+            } else if (packet.type() == FlowPacket.Type.PUBCOMP && received.contains(id)) {
+                completed.add(id);
             }
         }
     }

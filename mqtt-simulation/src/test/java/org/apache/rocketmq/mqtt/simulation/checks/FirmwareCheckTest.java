@@ -49,6 +49,13 @@ class FirmwareCheckTest {
     }
 
     @Test
+    void findsAPacketIdOfQos2ThatOneConnectionUsesTwice() {
+        flow(device, 1, PUBLISH_2, PUBREC, PUBREL, PUBCOMP, PUBLISH_2, PUBREC, PUBREL, PUBCOMP);
+
+        assertThat(story.findings()).containsExactly("packet-id-reused");
+    }
+
+    @Test
     void findsAPubrelWhosePubcompWasRead() {
         flow(device, 1, PUBLISH_2, PUBREC, PUBREL, PUBCOMP);
         story.ping(device);
