@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.client;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
@@ -20,6 +21,7 @@ import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
 import org.apache.rocketmq.mqtt.meta.member.MemberRequest;
 import org.apache.rocketmq.mqtt.meta.member.MembershipAdmin;
+import org.apache.rocketmq.mqtt.meta.member.Replica;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,8 +67,13 @@ final class RemoteTransport implements Transport {
         this.refresh = scheduler.every(MembershipAdmin.GATEWAY_REFRESH_MILLIS, this::askForMembers);
     }
 
+    /** Each gateway asks in each second, so the answer should not list all gateways, as that of an earlier release does. */
     private void askForMembers() {
-        CompletionStage<Answer> unused = ask(new Query.Cluster()).whenComplete((answer, fault) -> {
+        CompletionStage<Answer> members = ask(Replica.MEMBERS)
+                .thenCompose(answer -> answer instanceof Answer.ClusterView
+                        ? CompletableFuture.completedStage(answer)
+                        : ask(new Query.Cluster()));
+        CompletionStage<Answer> unused = members.whenComplete((answer, fault) -> {
             if (answer instanceof Answer.ClusterView view) {
                 lastMembers = view.members();
                 addMembers(view.members().stream()

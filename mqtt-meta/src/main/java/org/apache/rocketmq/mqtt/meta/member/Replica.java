@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.member;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
@@ -26,6 +27,12 @@ import org.jspecify.annotations.Nullable;
  * clock of the leader, the held polls and the threads of queries. Safe for any thread.
  */
 public final class Replica implements AutoCloseable {
+
+    /**
+     * Gets a {@link Answer.ClusterView} with only the members. No bookmark has this prefix, so a member of an earlier release
+     * answers that it has none.
+     */
+    public static final Query MEMBERS = new Query.LoadBookmarks("\0members");
 
     /** The member to which a replica belongs. */
     public interface Owner {
@@ -68,7 +75,7 @@ public final class Replica implements AutoCloseable {
         this.host = host;
         this.leadership = new Leadership(host);
         this.readers = new QueryThreads(host);
-        this.routePolls = new RoutePolls(query -> state().query(query), scheduler, host);
+        this.routePolls = new RoutePolls(this::state, scheduler, host);
     }
 
     /** @throws GatewayException of category RETRY if the state is closed */
@@ -181,7 +188,8 @@ public final class Replica implements AutoCloseable {
 
     /** Answers from the entries that this member has applied. */
     Answer answer(Query query) {
-        Answer answer = state().query(query);
+        Answer answer =
+                query.equals(MEMBERS) ? new Answer.ClusterView(List.of(), List.of(), Map.of()) : state().query(query);
         return owner.complete(
                 query, answer instanceof Answer.ClusterView view && owner.leadingTerm() >= 0 ? aged(view) : answer);
     }

@@ -3,17 +3,21 @@ package org.apache.rocketmq.mqtt.meta.member;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
-import org.apache.rocketmq.mqtt.meta.command.Answer;
-import org.apache.rocketmq.mqtt.meta.command.Answer.ClusterView;
 import org.apache.rocketmq.mqtt.meta.command.Answer.RouteDelta;
 import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.state.MetaState;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the long polls for route changes at this member, and tracks which revision each node has. A node polls for
@@ -28,23 +32,37 @@ final class RoutePolls {
     private static final long SILENT_NANOS = 3_000_000_000L;
 
     private final Host host;
-    private final Function<Query, Answer> state;
+    private final Supplier<MetaState> state;
     private final Scheduler scheduler;
 
     // guarded by this
     private final Map<String, Seen> seen = new HashMap<>();
-    private final List<Poll> polls = new ArrayList<>();
+    private final Set<Poll> polls = new LinkedHashSet<>();
     private final List<Barrier> barriers = new ArrayList<>();
     private boolean wakeScheduled;
+
+    /** The living nodes, as the barriers know them. */
+    private List<Node> living = List.of();
 
     /** The last revision that a node reported. */
     private record Seen(long revision, long atNanos) {}
 
     private record Poll(Query.RouteChanges query, CompletableFuture<RouteDelta> answer) {}
 
-    private record Barrier(long revision, CompletableFuture<Boolean> reached) {}
+    private static final class Barrier {
+        final long revision;
+        final CompletableFuture<Boolean> reached = new CompletableFuture<>();
 
-    RoutePolls(Function<Query, Answer> state, Scheduler scheduler, Host host) {
+        /** The living nodes that have not reported the revision; null until they are listed. */
+        @Nullable
+        Set<String> lagging;
+
+        Barrier(long revision) {
+            this.revision = revision;
+        }
+    }
+
+    RoutePolls(Supplier<MetaState> state, Scheduler scheduler, Host host) {
         this.host = host;
         this.state = state;
         this.scheduler = scheduler;
@@ -56,6 +74,11 @@ final class RoutePolls {
         synchronized (this) {
             if (query.cursor() == null && query.since() >= 0) {
                 seen.put(query.node(), new Seen(query.since(), host.nanos()));
+                for (Barrier each : barriers) {
+                    if (each.lagging != null && each.revision <= query.since()) {
+                        each.lagging.remove(query.node());
+                    }
+                }
             }
             polls.add(poll);
         }
@@ -69,15 +92,15 @@ final class RoutePolls {
 
     /** @return true when all live nodes have the routes up to a revision; false after {@code waitMillis} */
     CompletableFuture<Boolean> barrier(long revision, int waitMillis) {
-        Barrier barrier = new Barrier(revision, new CompletableFuture<>());
+        Barrier barrier = new Barrier(revision);
         synchronized (this) {
             barriers.add(barrier);
         }
         checkBarriers();
-        if (!barrier.reached().isDone()) {
+        if (!barrier.reached.isDone()) {
             scheduler.after(waitMillis, () -> end(barrier, false));
         }
-        return barrier.reached();
+        return barrier.reached;
     }
 
     /** Called by the thread that applies entries, so it must be fast. */
@@ -107,7 +130,7 @@ final class RoutePolls {
             return;
         }
         try {
-            RouteDelta delta = (RouteDelta) state.apply(poll.query());
+            RouteDelta delta = (RouteDelta) state.get().query(poll.query());
             if (isDue.test(delta) || hasChanges(poll.query(), delta)) {
                 drop(poll);
                 poll.answer().complete(delta);
@@ -130,38 +153,57 @@ final class RoutePolls {
     }
 
     private void checkBarriers() {
-        List<Barrier> waiting;
-        synchronized (this) {
-            waiting = List.copyOf(barriers);
-        }
-        if (waiting.isEmpty()) {
-            return;
-        }
         try {
-            List<Answer.Living> living = ((ClusterView) state.apply(new Query.Cluster())).nodes();
-            waiting.stream()
-                    .filter(barrier -> haveRevision(living, barrier.revision()))
-                    .forEach(barrier -> end(barrier, true));
-        } catch (RuntimeException e) { // the caller receives the failure
-            waiting.forEach(barrier -> barrier.reached().completeExceptionally(e));
-            synchronized (this) {
-                barriers.removeAll(waiting);
-            }
+            takePassed().forEach(barrier -> barrier.reached.complete(true));
+        } catch (RuntimeException e) { // the callers receive the failure
+            takeAll().forEach(barrier -> barrier.reached.completeExceptionally(e));
         }
     }
 
-    private synchronized boolean haveRevision(List<Answer.Living> living, long revision) {
+    /** A barrier looks at all nodes only when it is new, and when a node has joined or ended. */
+    private synchronized List<Barrier> takePassed() {
+        if (barriers.isEmpty()) {
+            return List.of();
+        }
+        List<Node> latest = state.get().living();
+        boolean hasChanged = !latest.equals(living);
+        living = latest;
+        List<Barrier> passed = new ArrayList<>(0);
+        for (Barrier each : barriers) {
+            if (each.lagging == null || hasChanged) {
+                each.lagging = nodesWithout(each.revision);
+            }
+            if (each.lagging.isEmpty()) {
+                passed.add(each);
+            }
+        }
+        barriers.removeAll(passed);
+        return passed;
+    }
+
+    private Set<String> nodesWithout(long revision) {
         long now = host.nanos();
         seen.values().removeIf(node -> now - node.atNanos() > SILENT_NANOS);
-        return living.stream()
-                .map(each -> seen.get(each.node().name()))
-                .allMatch(known -> known != null && known.revision() >= revision);
+        Set<String> lagging = new HashSet<>();
+        for (Node node : living) {
+            Seen known = seen.get(node.name());
+            if (known == null || known.revision() < revision) {
+                lagging.add(node.name());
+            }
+        }
+        return lagging;
+    }
+
+    private synchronized List<Barrier> takeAll() {
+        List<Barrier> all = List.copyOf(barriers);
+        barriers.clear();
+        return all;
     }
 
     private void end(Barrier barrier, boolean reached) {
         synchronized (this) {
             barriers.remove(barrier);
         }
-        barrier.reached().complete(reached);
+        barrier.reached.complete(reached);
     }
 }

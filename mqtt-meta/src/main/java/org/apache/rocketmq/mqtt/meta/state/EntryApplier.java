@@ -152,7 +152,7 @@ final class EntryApplier {
         } else if (command instanceof Command.ExpireNodes expire) {
             retained.deleteOldRemovals(REMOVALS);
             retained.deleteExpired(REMOVALS);
-            retained.index().build();
+            fillIndexes();
             TimetableRows.forgetOld(transaction, REMOVALS);
             foreign.forgetOld(REMOVALS);
             counted.endReservations();
@@ -166,8 +166,13 @@ final class EntryApplier {
 
     private Result join(Command.JoinNode join, String sender) {
         Result joined = nodes.join(join, sender);
-        retained.index().build(); // the only step that a new cluster needs
+        fillIndexes(); // the only step that a new cluster needs
         return joined;
+    }
+
+    private void fillIndexes() {
+        retained.index().build();
+        new FilterOwners(transaction).fill();
     }
 
     private Result claim(Command.ClaimSession claim, Claimer claimer, String sender) {

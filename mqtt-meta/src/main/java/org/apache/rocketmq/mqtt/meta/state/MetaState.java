@@ -11,6 +11,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiFunction;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -55,6 +56,7 @@ public final class MetaState implements AutoCloseable {
 
     private boolean isClosed; // guarded by lifetime
     private volatile StateHeader head;
+    private volatile DecodedNodes nodes = DecodedNodes.NONE;
     private volatile IntConsumer formatListener = format -> {};
 
     /** @param keptChanges number of kept route changes */
@@ -166,7 +168,25 @@ public final class MetaState implements AutoCloseable {
                 return Objects.requireNonNull(search.step(Integer.MAX_VALUE));
             }
         }
-        return whileOpen(() -> new QueryHandler(store, changes, progress, lateEnds, head).answer(query));
+        return whileOpen(() -> {
+            StateHeader now = head;
+            return new QueryHandler(store, changes, progress, lateEnds, now, nodesOf(now)).answer(query);
+        });
+    }
+
+    /** The nodes with a lease. The list is the same object until the cluster state changes. */
+    public List<Node> living() {
+        return whileOpen(() -> nodesOf(head).living());
+    }
+
+    /** Threads may race here: each reads rows that are at least as new as its header. */
+    private DecodedNodes nodesOf(StateHeader now) {
+        DecodedNodes known = nodes;
+        if (known.revision() < now.clusterState) {
+            known = DecodedNodes.read(store, now.clusterState);
+            nodes = known;
+        }
+        return known;
     }
 
     /** Like {@link #query}, in steps. The caller closes the search. */
@@ -182,12 +202,13 @@ public final class MetaState implements AutoCloseable {
         return whileOpen(() -> Math.min(firstTime(Keys.BY_CLAIM_TIME), firstTime(Keys.BY_EXPIRY)));
     }
 
-    /** Whether {@link #nextDueMillis} has come, rows are left to delete, or the index lacks retained topics. */
+    /** Whether {@link #nextDueMillis} has come, rows are left to delete, or an index is not filled. */
     public boolean isAnythingDue(long nowMillis) {
         return whileOpen(() -> !head.ending.isEmpty()
                 || isDue(Keys.BY_CLAIM_TIME, nowMillis)
                 || isDue(Keys.BY_EXPIRY, nowMillis)
                 || (head.uses(Feature.FLEETS) && !RetainedIndex.isComplete(store))
+                || (head.uses(Feature.FORMAT_6) && !FilterOwners.isComplete(store))
                 || new QuotaQueries(store).hasUncountedClaims()
                 || SessionPartRows.hasDiscarded(store));
     }

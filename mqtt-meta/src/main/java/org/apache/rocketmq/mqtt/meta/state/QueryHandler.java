@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +21,6 @@ import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import org.apache.rocketmq.mqtt.meta.state.rows.DueWillRow;
 import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
-import org.apache.rocketmq.mqtt.meta.state.rows.NodeRow;
 import org.apache.rocketmq.mqtt.meta.state.rows.RetainedRow;
 import org.apache.rocketmq.mqtt.meta.state.rows.TimetableKeys;
 import org.apache.rocketmq.mqtt.meta.state.storage.RangeScan;
@@ -31,7 +29,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers one query from the committed tables. Safe for any thread. */
 record QueryHandler(
-        TableStore store, RecentChanges recent, ProgressLog progress, RecentLateEnds lateEnds, StateHeader head) {
+        TableStore store,
+        RecentChanges recent,
+        ProgressLog progress,
+        RecentLateEnds lateEnds,
+        StateHeader head,
+        DecodedNodes nodes) {
 
     Answer answer(Query query) {
         if (query instanceof Query.FindRetained find) {
@@ -173,7 +176,7 @@ record QueryHandler(
             List<RouteRow> rows,
             long revision,
             RouteRow.@Nullable Cursor next) {
-        boolean isJoined = isJoined(query.node(), query.incarnation());
+        boolean isJoined = nodes.isJoined(query.node(), query.incarnation());
         long latest = Math.max(revision, head.revision);
         return new Answer.RouteDelta(
                 isSnapshot,
@@ -191,47 +194,29 @@ record QueryHandler(
                 || query.clusterStateSince() == head.clusterState) {
             return null;
         }
-        Map<Node, NodeRow> nodes = nodes();
         Set<String> features = new HashSet<>();
         if (query.hasFeatures()) {
             features.addAll(head.featuresInUse); // they outlast the leases of all nodes
-            features.addAll(NodeRow.commonFeatures(nodes.values()));
+            features.addAll(nodes.features());
             new QuotaQueries(store).counted().forEach(kind -> features.add(kind.name()));
         }
-        return new ClusterState(head.clusterState, List.copyOf(nodes.keySet()), duties(), features);
+        return new ClusterState(head.clusterState, nodes.living(), nodes.duties(), features);
     }
 
     /** Calculates the age of leases with the clock of the state, which advances with each entry. */
     private Answer cluster() {
         List<Answer.Living> living = new ArrayList<>();
-        nodes().forEach((node, row) -> living.add(new Answer.Living(node, Math.max(0, head.clock - row.renewedAt()))));
-        return new Answer.ClusterView(List.of(), living, duties());
-    }
-
-    private Map<Node, NodeRow> nodes() {
-        Map<Node, NodeRow> found = new LinkedHashMap<>();
         store.rows(Table.NODES, Table.NONE, Table.NONE, Integer.MAX_VALUE)
-                .forEach(
-                        (name, row) -> found.put(new Node(Keys.text(name), row.peerAddress(), row.incarnation()), row));
-        return found;
-    }
-
-    private Map<String, String> duties() {
-        Map<String, String> found = new HashMap<>();
-        store.rows(Table.DUTIES, Table.NONE, Table.NONE, Integer.MAX_VALUE)
-                .forEach((duty, holder) -> found.put(Keys.text(duty), holder.node()));
-        return found;
-    }
-
-    private boolean isJoined(String node, long incarnation) {
-        NodeRow row = store.get(Table.NODES, Keys.of(node));
-        return row != null && row.incarnation() == incarnation;
+                .forEach((name, row) -> living.add(new Answer.Living(
+                        new Node(Keys.text(name), row.peerAddress(), row.incarnation()),
+                        Math.max(0, head.clock - row.renewedAt()))));
+        return new Answer.ClusterView(List.of(), living, nodes.duties());
     }
 
     private Answer will(Query.FindDueWill query) {
         DueWillRow row = store.get(Table.DUE, Keys.of(query.epoch()));
         return new Answer.WillPage(
-                row != null && row.node().equals(query.node()) && isJoined(query.node(), query.incarnation())
+                row != null && row.node().equals(query.node()) && nodes.isJoined(query.node(), query.incarnation())
                         ? List.of(row.will())
                         : List.of(),
                 true,
@@ -241,7 +226,7 @@ record QueryHandler(
     private Answer wills(Query.DueWills query) {
         List<DueWill> found = new ArrayList<>();
         List<Long> untried = new ArrayList<>();
-        if (!isJoined(query.node(), query.incarnation())) {
+        if (!nodes.isJoined(query.node(), query.incarnation())) {
             return new Answer.WillPage(found, true, untried);
         }
         byte[] prefix = Keys.dueOf(query.node(), true);

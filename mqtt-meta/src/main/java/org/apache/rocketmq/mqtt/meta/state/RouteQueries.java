@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow.Kind;
 import org.apache.rocketmq.mqtt.meta.command.RouteShapes;
+import org.apache.rocketmq.mqtt.meta.state.rows.ClaimRow;
 import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
 import org.apache.rocketmq.mqtt.meta.state.storage.RangeScan;
 import org.apache.rocketmq.mqtt.meta.state.storage.Table;
@@ -54,19 +55,40 @@ record RouteQueries(TableStore store) {
         return branches;
     }
 
-    /** Reads one row for each key and owner. The revision is read last, so that no row is newer. */
+    /**
+     * Reads two rows for each key: the one of stored sessions, and the one that names the nodes. The revision is read last,
+     * so that no row is newer.
+     */
     Answer.FoundRoutes find(Query.FindRoutes query) {
         List<RouteRow> found = new ArrayList<>();
-        for (String owner : owners()) {
-            addPresent(Kind.FILTER, query.filters(), owner, found);
-            addPresent(Kind.PEER, query.clients(), owner, found);
+        addPresent(Kind.FILTER, query.filters(), RouteRow.STORED, found);
+        addPresent(Kind.PEER, query.clients(), RouteRow.STORED, found);
+        addNodesOfFilters(query.filters(), found);
+        for (String client : query.clients()) {
+            ClaimRow claim = store.get(Table.CLAIMS, Keys.of(client));
+            String node = claim == null ? null : claim.node(); // a client's route begins and ends with this field
+            if (node != null) {
+                found.add(new RouteRow(Kind.PEER, client, node, true));
+            }
         }
         return new Answer.FoundRoutes(found, StateTransaction.storedHead(store).revision);
     }
 
+    /** Each node is tried while the cluster keeps format 5, and until the {@link FilterOwners} are filled. */
+    private void addNodesOfFilters(List<String> filters, List<RouteRow> found) {
+        if (FilterOwners.isComplete(store)) {
+            for (String filter : filters) {
+                FilterOwners.of(filter, store)
+                        .forEach(node -> found.add(new RouteRow(Kind.FILTER, filter, node, true)));
+            }
+        } else if (!filters.isEmpty()) {
+            nodes().forEach(node -> addPresent(Kind.FILTER, filters, node, found));
+        }
+    }
+
     /** Dead nodes are read last, because a node can die meanwhile. */
-    private Set<String> owners() {
-        Set<String> owners = new LinkedHashSet<>(List.of(RouteRow.STORED));
+    private Set<String> nodes() {
+        Set<String> owners = new LinkedHashSet<>();
         store.rows(Table.NODES, Table.NONE, Table.NONE, Integer.MAX_VALUE)
                 .keySet()
                 .forEach(name -> owners.add(Keys.text(name)));

@@ -34,6 +34,7 @@ record RouteRows(StateTransaction transaction, RecentChanges changes) {
             return;
         }
         transaction.set(Table.ROUTES, key, route.isPresent() ? Table.NONE : null);
+        new FilterOwners(transaction).follow(route);
         changed(route);
     }
 

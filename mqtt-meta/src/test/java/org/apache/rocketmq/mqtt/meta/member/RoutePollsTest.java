@@ -79,6 +79,21 @@ final class RoutePollsTest {
     }
 
     @Test
+    void aWaitingBarrierFollowsTheNodesThatJoinAndLeave() {
+        poll("n1", 0);
+        CompletableFuture<Boolean> barrier = polls.barrier(0, LONG_MILLIS).toCompletableFuture();
+        apply(new Command.JoinNode("n3", 1, "", null));
+        poll("n2", 0);
+        assertThat(barrier).isNotDone();
+
+        apply(new Command.LeaveNode("n3", 1));
+        poll("n1", 0);
+        poll("n2", 0);
+
+        assertThat(done(barrier)).isTrue();
+    }
+
+    @Test
     void barrierEndsAtItsTime() {
         poll("n1", 0);
 

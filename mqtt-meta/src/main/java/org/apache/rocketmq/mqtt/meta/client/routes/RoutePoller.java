@@ -59,8 +59,12 @@ public final class RoutePoller implements AutoCloseable {
     private final PriorityQueue<Waiter> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiter::revision));
     private long reached = -1;
 
+    /** Null unless the next poll waits for the {@link PollPace}. A new waiter completes it early. */
+    private @Nullable CompletableFuture<Void> pause;
+
     // used by the thread mqtt-meta-watch only
 
+    private final PollPace pace;
     private long since = -1;
     private long clusterStateSince = -1;
     private RouteRow.@Nullable Cursor cursor;
@@ -91,6 +95,7 @@ public final class RoutePoller implements AutoCloseable {
             Scheduler scheduler,
             Host host) {
         this.host = host;
+        this.pace = new PollPace(host.nanos());
         this.thread = host.newPool("mqtt-meta-watch", 1, Integer.MAX_VALUE);
         this.loadedAt = host.nanos() - PATIENCE_MILLIS * 1_000_000;
         this.transport = transport;
@@ -143,14 +148,21 @@ public final class RoutePoller implements AutoCloseable {
 
     /** Completes when the replica has the routes up to a revision. Fails with category RETRY if that takes too long. */
     public CompletionStage<Void> reached(long revision) {
+        Waiter waiter;
+        CompletableFuture<Void> running;
         synchronized (waiting) {
             if (reached >= revision) {
                 return CompletableFuture.completedStage(null);
             }
-            Waiter waiter = new Waiter(revision, host.nanos() + PATIENCE_MILLIS * 1_000_000, new CompletableFuture<>());
+            waiter = new Waiter(revision, host.nanos() + PATIENCE_MILLIS * 1_000_000, new CompletableFuture<>());
             waiting.add(waiter);
-            return waiter.there();
+            running = pause;
+            pause = null;
         }
+        if (running != null) {
+            running.complete(null);
+        }
+        return waiter.there();
     }
 
     public long revision() {
@@ -253,12 +265,28 @@ public final class RoutePoller implements AutoCloseable {
         if (delta.hasWills()) {
             hasWills.run();
         }
-        if (delta.isJoined()) {
-            boolean more = cursor != null || delta.latest() > since;
-            ask(more ? 0 : WAIT_MILLIS);
-        } else { // the metadata answers a node without a lease immediately, so do not poll without a pause
+        if (!delta.isJoined()) { // the metadata answers a node without a lease immediately, so it needs a pause
             lease.notJoined(query.incarnation());
             retry();
+        } else if (cursor != null || delta.latest() > since) {
+            ask(0);
+        } else {
+            askAtPace();
+        }
+    }
+
+    private void askAtPace() {
+        CompletableFuture<Void> next = new CompletableFuture<>();
+        long millis;
+        synchronized (waiting) {
+            millis = waiting.isEmpty() ? pace.pauseMillis(host.nanos()) : 0;
+            pause = millis == 0 ? null : next;
+        }
+        if (millis == 0) {
+            ask(WAIT_MILLIS);
+        } else {
+            CompletionStage<Void> unused = next.thenRun(() -> onThread(() -> ask(WAIT_MILLIS)));
+            scheduler.after(millis, () -> next.complete(null));
         }
     }
 

@@ -52,6 +52,11 @@ public final class Keys {
     /** A dead node, while its claims end, to the time of its last renewal. */
     public static final byte[] OF_ENDING_NODE = {28};
 
+    /** In {@code Table.MIXED}, by filter: the {@code FilterOwners}. Then the single key of their progress. */
+    public static final byte[] OF_FILTER = {29};
+
+    public static final byte[] FILTER_PROGRESS = {30};
+
     /** The {@code AccessRows} in {@code Table.MIXED}, their log, and the single key of their revision. */
     public static final byte[] OF_ACCESS = {32};
 
