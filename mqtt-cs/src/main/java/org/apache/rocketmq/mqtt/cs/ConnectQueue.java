@@ -19,17 +19,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits new connections only as fast as their work gets done. An event loop works on {@value #PERMITS} CONNECTs at a
- * time, and begins no TLS handshake and no login while all permits are taken. A claim waits behind all other commands
- * for the metadata, so the permits return at the pace of the cluster, and connected clients come first.
+ * Admits new connections only as fast as their work gets done. An event loop works on {@linkplain ConnectPermits some}
+ * CONNECTs at a time, and begins no TLS handshake and no login while all permits are taken. A claim waits behind all
+ * other commands for the metadata, so the permits return at the pace of the cluster, and connected clients come first.
  *
  * <p>Owns the waiting connections, which {@code maxPendingConnects} limits. Event loop only; lives as long as the loop.
  */
 public final class ConnectQueue {
 
+    /** The number of permits while the metadata is near or busy. */
     public static final int PERMITS = 32;
 
-    /** More sessions that read what they have missed would not be faster, and their clients would give up after the CONNACK. */
+    /**
+     * More sessions that read what they have missed would not be faster, and their clients would give up after the CONNACK.
+     * Across zones, the limit grows with the permits.
+     */
     public static final int MOST_RESUMES = 128;
 
     /** A login that takes longer waits for a password check, a service or its client, and returns its permit. */
@@ -52,6 +56,7 @@ public final class ConnectQueue {
     private final Set<Ticket> logins = new LinkedHashSet<>();
 
     private final ClientPatience patience = new ClientPatience();
+    private final ConnectPermits permits = new ConnectPermits();
     private int claims;
     private int resumes;
     private long lastNumber;
@@ -80,6 +85,7 @@ public final class ConnectQueue {
         private long sinceNanos;
         private long waitedForClaimNanos;
         private boolean isClaiming;
+        private boolean claimsAlone;
 
         /** Null unless it waits. */
         private @Nullable Runnable task;
@@ -124,6 +130,8 @@ public final class ConnectQueue {
             switch (step) {
                 case CLAIM -> {
                     isClaiming = true;
+                    claimsAlone = claims == 0;
+                    sinceNanos = now();
                     claims++;
                 }
                 case LOGIN -> {
@@ -150,6 +158,13 @@ public final class ConnectQueue {
         public void clientLeft() {
             if (isWaiting() || isClaiming) {
                 patience.gaveUp(now() - createdAtNanos, now());
+            }
+        }
+
+        /** The metadata has answered the claim. Does not release the ticket. */
+        public void claimAnswered() {
+            if (isClaiming) {
+                permits.onAnswer(now() - sinceNanos, claimsAlone, now());
             }
         }
 
@@ -203,10 +218,14 @@ public final class ConnectQueue {
     }
 
     private boolean hasRoom() {
-        while (logins.size() + claims >= PERMITS && !logins.isEmpty() && nanosUntilExpiry() <= 0) {
+        while (logins.size() + claims >= permits.count() && !logins.isEmpty() && nanosUntilExpiry() <= 0) {
             logins.remove(logins.iterator().next());
         }
-        return logins.size() + claims < PERMITS && resumes < MOST_RESUMES;
+        return logins.size() + claims < permits.count() && mayResume();
+    }
+
+    private boolean mayResume() {
+        return resumes < Math.max(MOST_RESUMES, permits.count());
     }
 
     private long nanosUntilExpiry() {
@@ -230,7 +249,7 @@ public final class ConnectQueue {
         }
         if (hasRoom()) {
             planStart();
-        } else if (resumes < MOST_RESUMES && !logins.isEmpty() && !isExpiryPlanned) {
+        } else if (mayResume() && !logins.isEmpty() && !isExpiryPlanned) {
             isExpiryPlanned = true;
             schedule(nanosUntilExpiry(), () -> {
                 isExpiryPlanned = false;

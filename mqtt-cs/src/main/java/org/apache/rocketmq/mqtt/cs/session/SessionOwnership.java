@@ -249,6 +249,9 @@ public final class SessionOwnership {
                 owner,
                 moved == null ? () -> afterRelease(request) : request,
                 answer -> {
+                    if (admission != null) {
+                        admission.ticket.claimAnswered();
+                    }
                     stopAsking();
                     try {
                         if (answer instanceof Granted granted) {
