@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class PublisherSequence extends Owners.Owner<Publication> {
 
     /** A burst takes two requests after each other. */
-    private static final int SMALLEST_BURST = 3;
+    static final int SMALLEST_BURST = 3;
 
     /** More messages leave little room for those of others. */
     private static final int LARGEST_SHARE = Reference.MOST / 2;
@@ -50,6 +50,12 @@ final class PublisherSequence extends Owners.Owner<Publication> {
 
     /** Messages and bursts that are being stored. */
     private int storing;
+
+    /** When the last step began. */
+    private long stepAtNanos;
+
+    /** Null until a step has had several messages, or others have waited for it. */
+    private @Nullable WindowRefill refill;
 
     /** The sender of the messages that are being stored, if further ones may follow them. */
     private @Nullable SenderKey openSender;
@@ -87,7 +93,9 @@ final class PublisherSequence extends Owners.Owner<Publication> {
         }
         waiting.addLast(publication);
         boolean isAwaited = !offer(publication);
-        if (isAtFirstItem() && loop == senders.context().loops().main) {
+        if (refill != null && refill.isCompleteWith(waiting.size())) {
+            shared.runAfterInput(this);
+        } else if (isAtFirstItem() && loop == senders.context().loops().main) {
             run(); // no packets come with it
         } else if (!isAwaited) {
             isPatient = true;
@@ -149,7 +157,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
     }
 
     private boolean mayStore(List<Publication> share) {
-        return storing == 0 && (knownToPeers == null || haveLastQueues(share));
+        return storing == 0 && !awaitsRefill() && (knownToPeers == null || haveLastQueues(share));
     }
 
     /** Removes the offered messages, which must then be {@linkplain #stored(Share) stored}. */
@@ -163,11 +171,11 @@ final class PublisherSequence extends Owners.Owner<Publication> {
         for (int i = 0; i < share.messages().size() && first == null; i++) {
             first = share.messages().get(i).faultToRepeat();
         }
-        stored(queuesOf(share.messages()), first);
+        stored(share.messages(), first);
     }
 
     void run() {
-        if (running) {
+        if (running || awaitsRefill()) {
             return;
         }
         running = true;
@@ -200,12 +208,17 @@ final class PublisherSequence extends Owners.Owner<Publication> {
             return false;
         }
         beginBurst(burst);
-        bursts.store(burst).whenCompleteAsync((done, fault) -> stored(queuesOf(burst), fault), loop);
+        bursts.store(burst).whenCompleteAsync((done, fault) -> stored(burst, fault), loop);
         return true;
     }
 
-    private void beginBurst(List<Publication> burst) {
+    private void beginStep() {
         storing++;
+        stepAtNanos = senders.cluster().host().nanos();
+    }
+
+    private void beginBurst(List<Publication> burst) {
+        beginStep();
         burst.forEach(each -> waiting.removeFirst());
         openSender = null;
         if (knownToPeers == null) {
@@ -265,13 +278,13 @@ final class PublisherSequence extends Owners.Owner<Publication> {
                 ? null
                 : next.original().sender();
         lastQueues = (knownToPeers == null && storing == 0) || next.queues().equals(lastQueues) ? next.queues() : null;
-        storing++;
+        beginStep();
         senders.store(next)
                 .thenCompose(stored -> bursts.addToQueuesIfMissing(next, stored))
                 .whenCompleteAsync(
                         (done, fault) -> {
                             next.finish(fault);
-                            stored(next.queues(), next.comesAgainAfter(fault) ? fault : null);
+                            stored(List.of(next), next.comesAgainAfter(fault) ? fault : null);
                         },
                         loop);
     }
@@ -280,14 +293,16 @@ final class PublisherSequence extends Owners.Owner<Publication> {
      * @param fault of a message that the client sends again on its next connection. The waiting ones must not overtake it,
      *     and those of QoS 0 must not follow the messages of that connection [MQTT-4.6.0-5]
      */
-    private void stored(Collection<QueueName> queues, @Nullable Throwable fault) {
-        CompletionStage<Void> known = senders.arrivals().whenKnownToPeers(queues);
+    private void stored(List<Publication> step, @Nullable Throwable fault) {
+        CompletionStage<Void> known = senders.arrivals().whenKnownToPeers(queuesOf(step));
         storing--;
         knownToPeers = known == null ? knownToPeers : known;
         if (fault != null) {
             List<Publication> dropped = List.copyOf(waiting);
             waiting.clear();
             dropped.forEach(each -> each.finish(fault));
+        } else if (storing == 0 && step.size() + waiting.size() >= SMALLEST_BURST) {
+            awaitRefill(step);
         }
         if (known != null) {
             known.thenRunAsync(() -> peersAnswered(known), loop);
@@ -297,6 +312,21 @@ final class PublisherSequence extends Owners.Owner<Publication> {
         } else {
             shared.runAfterInput(this);
         }
+    }
+
+    private void awaitRefill(List<Publication> step) {
+        refill = refill == null ? new WindowRefill() : refill;
+        int acknowledged =
+                (int) step.stream().filter(each -> !each.isAtMostOnce()).count();
+        long millis = refill.begin(
+                acknowledged, waiting.size(), senders.cluster().host().nanos() - stepAtNanos);
+        if (millis > 0) {
+            loop.postAfter(millis, refill.timeOut(this::run));
+        }
+    }
+
+    private boolean awaitsRefill() {
+        return refill != null && refill.isAwaited();
     }
 
     private void peersAnswered(CompletionStage<Void> known) {
