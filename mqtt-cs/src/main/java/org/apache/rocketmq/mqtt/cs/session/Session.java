@@ -273,6 +273,7 @@ final class Session {
         }
         Absence absence = new Absence(node.host(), queues, ownership.owner());
         SubscriptionResume resumption = new SubscriptionResume(steps);
+        resumption.announce(state);
         absence.end(
                 () -> writer.flush(() -> prepareResume(resumption, state, now, absence, () -> {
                     events.connected();

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.backend;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -30,14 +31,19 @@ record BackendContext(
         BackendMessageHandler directHandler,
         PullTerms pullTerms) {
 
-    /** How queues are pulled. Warnings are limited by broker or by kind, since an outage concerns many queues. */
+    /**
+     * How queues are pulled. Warnings are limited by broker or by kind, since an outage concerns many queues.
+     *
+     * @param bytesInBatches see {@link BatchLimit}
+     */
     record PullTerms(
             long holdMillis,
             Meters.Counter pulls,
             Meters.Counter failures,
             Meters.Counter skipped,
             Meters.Counter expired,
-            LogThrottle warnings) {
+            LogThrottle warnings,
+            AtomicLong bytesInBatches) {
 
         /** @param kind of the pulls, in their metric */
         static PullTerms of(long holdMillis, String kind, Meters meters, LogThrottle warnings) {
@@ -47,7 +53,8 @@ record BackendContext(
                     meters.counter("mqtt_feed_failures"),
                     meters.discard("feed_not_handled"),
                     meters.discard("feed_expired"),
-                    warnings);
+                    warnings,
+                    new AtomicLong());
         }
     }
 }

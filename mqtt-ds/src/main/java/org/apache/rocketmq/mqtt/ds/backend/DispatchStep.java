@@ -1,25 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
+import com.google.common.collect.Sets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
-import org.apache.rocketmq.mqtt.ds.send.Layout;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore.Form;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that one entry adds to light queues. The next step begins when this one is stored, so that the commit log of
- * each broker has the order of the messages. ADR 004 explains the choice of the form.
+ * Messages that one entry adds to light queues. The next step for the same broker begins when this one is stored, so that
+ * the commit log of each broker has the order of the messages. ADR 004 explains the choice of the form.
  */
 record DispatchStep(List<Dispatch> messages, Form form) {
 
@@ -43,31 +44,50 @@ record DispatchStep(List<Dispatch> messages, Form form) {
     /** Brokers delete a message that much before its reference, which shortens the time for which devices can get it. */
     private static final long OLDEST_MILLIS = 3_600_000;
 
-    /** @param needed messages that queues lack, in their order */
-    static List<DispatchStep> plan(List<Dispatch> needed, Broker broker, ReferenceStore references) {
-        Layout layout = references.layout();
-        List<Row> rows = new ArrayList<>();
-        Map<Broker, Row> open = new HashMap<>(); // only messages for the same broker keep their order
-        for (Dispatch each : needed) {
-            Broker home = references.homeOf(each.message());
-            Form form = formOf(each, home, broker, references);
-            if (home == null || form == Form.COPY) {
-                open.clear();
-                rows.add(new Row(Form.COPY, each));
-                continue;
-            }
-            Row row = open.get(home);
-            if (row != null && row.form == form && row.hasRoomFor(each, broker, references)) {
-                row.add(each);
+    /**
+     * Returns the steps for each broker. Messages at different brokers have no order, so these lists may run in parallel.
+     *
+     * @param needed messages that queues lack, in their order
+     */
+    static List<List<DispatchStep>> plan(List<Dispatch> needed, Broker broker, ReferenceStore references) {
+        List<Broker> homes = stableHomes(needed, references);
+        if (homes.size() < needed.size()) { // a copy may go to any broker
+            return List.of(planCopies(needed));
+        }
+        Map<Broker, List<Row>> byHome = new LinkedHashMap<>();
+        for (int i = 0; i < needed.size(); i++) {
+            Dispatch each = needed.get(i);
+            Form form = formOf(each, homes.get(i), broker, references);
+            List<Row> rows = byHome.computeIfAbsent(homes.get(i), first -> new ArrayList<>());
+            Row last = rows.isEmpty() ? null : rows.get(rows.size() - 1);
+            if (last != null && last.form == form && form != Form.COPY && last.hasRoomFor(each, broker, references)) {
+                last.add(each);
             } else {
-                row = new Row(form, each);
-                rows.add(row);
-                open.put(home, row);
+                rows.add(new Row(form, each));
             }
         }
-        return layout.equals(references.layout()) // otherwise a device may be in the rows of two brokers
-                ? rows.stream().flatMap(row -> row.steps(references).stream()).toList()
-                : plan(needed, broker, references);
+        return byHome.values().stream().map(rows -> stepsOf(rows, references)).toList();
+    }
+
+    /**
+     * The brokers of the messages, without the unknown ones. Other threads change them when a broker joins, fails or
+     * returns. If that happened between two messages of one device, these would be in two lists, and the second could be
+     * stored first. So the answers count only when they come twice.
+     */
+    private static List<Broker> stableHomes(List<Dispatch> messages, ReferenceStore references) {
+        Supplier<List<Broker>> ask = () -> messages.stream()
+                .map(each -> references.homeOf(each.message()))
+                .filter(Objects::nonNull)
+                .toList();
+        List<Broker> homes = ask.get();
+        for (List<Broker> again = ask.get(); !again.equals(homes); again = ask.get()) {
+            homes = again;
+        }
+        return homes;
+    }
+
+    private static List<DispatchStep> stepsOf(List<Row> rows, ReferenceStore references) {
+        return rows.stream().flatMap(row -> row.steps(references).stream()).toList();
     }
 
     private static List<DispatchStep> planCopies(List<Dispatch> messages) {
@@ -77,7 +97,7 @@ record DispatchStep(List<Dispatch> messages, Form form) {
     }
 
     /** The form in which a message can share a step. */
-    private static Form formOf(Dispatch message, @Nullable Broker home, Broker broker, ReferenceStore references) {
+    private static Form formOf(Dispatch message, Broker home, Broker broker, ReferenceStore references) {
         if (message.again() || !ReferenceStore.canName(message.queues())) {
             return Form.COPY;
         }
@@ -104,7 +124,6 @@ record DispatchStep(List<Dispatch> messages, Form form) {
 
         boolean hasRoomFor(Dispatch next, Broker broker, ReferenceStore references) {
             Dispatch first = all.get(0);
-            Set<QueueName> named = new HashSet<>(queues);
             // Without log offsets, the next reader may merge the consume queues differently.
             boolean canSpanQueues = references.formats().spansQueues()
                     && references.showsLogOffsets(broker, next.stored().getTopic());
@@ -113,7 +132,7 @@ record DispatchStep(List<Dispatch> messages, Form form) {
                     && next.isInBlockOf(first)
                     && first.finder().covers(next.finder())
                     && (next.queueId() == first.queueId() || canSpanQueues)
-                    && (!named.addAll(next.queues()) || ReferenceStore.canName(named));
+                    && (queues.containsAll(next.queues()) || ReferenceStore.canName(Sets.union(queues, next.queues())));
         }
 
         void add(Dispatch next) {

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads consume queues of one topic and broker in the order of the commit log, from their checkpoints or, without these,
  * from a log position. It finishes one batch of messages at a time, and then moves all checkpoints together. Meanwhile
- * it begins the next batch. The answers to its requests take turns on the threads of the RocketMQ client, and own the state.
+ * it begins the next batch. One event loop owns its state. Its requests begin there, so their answers arrive there too.
  */
 final class MergingReader {
 
@@ -54,7 +54,8 @@ final class MergingReader {
     private final ShardContext context;
     private final PullPauses pauses;
     private final RecentBatches recent = new RecentBatches();
-    private final Executor turns = MoreExecutors.newSequentialExecutor(Runnable::run);
+    private final BatchLimit limit;
+    private final Executor turns;
 
     /** By the names of their handlers. The first prepares for all, and the last needs all messages that the others need. */
     private volatile List<Job> jobs = List.of();
@@ -110,6 +111,7 @@ final class MergingReader {
         final Progress at;
         final List<CompletableFuture<Void>> handled = new ArrayList<>();
         final Map<Broker, Long> marks = new HashMap<>(2);
+        long bytes;
         boolean gathers;
         boolean isDue;
 
@@ -126,6 +128,8 @@ final class MergingReader {
         this.broker = queues.get(0).broker();
 
         this.context = context;
+        this.limit = new BatchLimit(context.pullTerms().bytesInBatches());
+        this.turns = MoreExecutors.newSequentialExecutor(context.loops().get());
         this.lastEndNanos = broker.host().nanos() - TimeUnit.MILLISECONDS.toNanos(GATHER_MILLIS);
         this.pauses = new PullPauses(context.scheduler(), broker.host()::nanos);
     }
@@ -267,12 +271,13 @@ final class MergingReader {
     }
 
     private boolean mayReadAhead(Progress at) {
-        return at.fault == null && at.handler.readsAhead() && (open == null || open.handled.size() < Reference.MOST);
+        int gathered = open == null ? 0 : open.handled.size();
+        return at.fault == null && gathered < at.handler.mostAhead() && limit.hasRoom(gathered);
     }
 
     /** Whether a batch waits for further messages, so that one entry adds many to the light queues. */
     private boolean gathers(Batch batch) {
-        if (change != null || batch.isDue || !mayReadAhead(batch.at)) {
+        if (change != null || batch.isDue || batch.handled.size() >= Reference.MOST || !mayReadAhead(batch.at)) {
             return false;
         }
         if (!batch.gathers) {
@@ -469,6 +474,7 @@ final class MergingReader {
             boolean again = each.message().getQueueOffset() < at.againUntil[each.queue()];
             QueueAddress queue = queues.get(each.queue());
 
+            open.bytes += limit.take(each.message());
             open.handled.add(CompletableFuture.completedFuture(each.message())
                     .thenCompose(message -> at.handler.handle(wanting, message, again))
                     .exceptionallyCompose(fault -> skipIfPermanent(queue, each.message(), fault)));
@@ -504,6 +510,7 @@ final class MergingReader {
     private void finish(Batch batch, long[] behind, @Nullable Throwable fault) {
         Progress at = batch.at;
         isFinishing = false;
+        limit.onDone(batch.handled.size(), batch.bytes, broker.host().nanos() - lastEndNanos);
         at.fault = at.fault == null ? fault : at.fault;
         if (at.fault == null
                 && !isOutdated(at)) { // otherwise the messages are read again, since their copies may be lost

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.RequestQueue;
 import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
@@ -27,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gathers the messages of one batch that light queues lack, and adds them in their order, in {@linkplain DispatchStep
- * steps}. Lives as long as its {@link MergingReader} reads on without a jump. One step runs at a time, and owns the state.
+ * steps}. One batch is added at a time, with one step under way for each broker. Lives as long as its {@link MergingReader}
+ * reads on without a jump. The reader owns the open batch; the steps share only thread-safe state.
  */
 final class QueueDispatcher implements QueueHandler {
 
@@ -41,6 +43,10 @@ final class QueueDispatcher implements QueueHandler {
     private final ShardAssignment assignment;
     private final Router router;
     private final EarlierDispatches earlier;
+
+    /** Steps for several brokers can fail together, and {@link #earlier} is not thread-safe. */
+    private final RequestQueue searches = new RequestQueue(1);
+
     private final WaitingCopies waiting = new WaitingCopies();
 
     /** Null until a message of the present batch needs an entry. */
@@ -243,9 +249,10 @@ final class QueueDispatcher implements QueueHandler {
         return DispatchKeys.byPosition(handler, position, part, broker.name());
     }
 
+    /** Retained messages are added slowly, and other writers of their topics wait until the batch is done. */
     @Override
-    public boolean readsAhead() {
-        return true;
+    public int mostAhead() {
+        return batch != null && batch.retained != null ? BatchLimit.FEWEST : BatchLimit.MOST;
     }
 
     @Override
@@ -298,7 +305,9 @@ final class QueueDispatcher implements QueueHandler {
     }
 
     private CompletionStage<Void> addAll(List<Dispatch> messages) {
-        return Stages.inTurn(DispatchStep.plan(messages, broker, store.references()), this::run);
+        return Stages.all(DispatchStep.plan(messages, broker, store.references()).stream()
+                .map(ofOneBroker -> Stages.inTurn(ofOneBroker, this::run))
+                .toList());
     }
 
     /** A checkpoint within a reference would hide its first message from the next reader. */
@@ -312,7 +321,7 @@ final class QueueDispatcher implements QueueHandler {
             return CompletableFuture.completedStage(messages);
         }
         run = store.newRun();
-        return store.untilDone(messages.get(0).message(), assignment, () -> earlier.check(messages))
+        return searches.run(() -> store.untilDone(messages.get(0).message(), assignment, () -> earlier.check(messages)))
                 .thenCompose(checked -> whenKnownToPeers(messages)
                         .thenApply(known -> checked.stream()
                                 .filter(each -> !each.queues().isEmpty())

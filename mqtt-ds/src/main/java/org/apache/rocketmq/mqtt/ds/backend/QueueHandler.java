@@ -20,9 +20,9 @@ interface QueueHandler {
     /** All messages of a batch were passed to {@link #handle}. */
     default void endOfBatch() {}
 
-    /** Whether it takes messages while the last batch is not done. */
-    default boolean readsAhead() {
-        return false;
+    /** It takes further messages while the last batch is not done, as long as it has fewer. */
+    default int mostAhead() {
+        return 0;
     }
 
     /**

@@ -43,8 +43,8 @@ public record ReadAheadHandler(String name, Target target) implements BackendMes
             }
 
             @Override
-            public boolean readsAhead() {
-                return true;
+            public int mostAhead() {
+                return BatchLimit.FEWEST;
             }
         };
     }

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
  *
  * @param ends asks a broker for the ends of the queues of a topic
  * @param owner runs tasks on the scheduler's thread
+ * @param loops gives each reader its thread
  */
 record ShardContext(
         Function<QueueAddress, ConsumeQueue> sources,
@@ -27,5 +28,6 @@ record ShardContext(
         ShardAssignment assignment,
         Scheduler scheduler,
         Executor owner,
+        Supplier<Executor> loops,
         BackendContext.PullTerms pullTerms,
         SharedReaders readers) {}

@@ -83,6 +83,7 @@ final class ShardReader implements ShardAssignment {
                 this,
                 context.scheduler(),
                 context.owner(),
+                context.cluster().eventLoops()::next,
                 context.pullTerms(),
                 new SharedReaders(this::awaitsHandler, this::refreshTopic));
         Predicate<String> allowed = inShard.and(context.allowed());

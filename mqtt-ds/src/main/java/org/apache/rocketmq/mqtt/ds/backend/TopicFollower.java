@@ -130,6 +130,7 @@ public final class TopicFollower implements Duty {
                     this,
                     scheduler,
                     owner,
+                    cluster.eventLoops()::next,
                     pullTerms,
                     new SharedReaders());
             this.readers = new TopicReaders(

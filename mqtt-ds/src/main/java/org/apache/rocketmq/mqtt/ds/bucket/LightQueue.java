@@ -199,7 +199,8 @@ public final class LightQueue {
     }
 
     /** Like {@link #locate}, for a caller that reads on from there: see {@link TailSearch}. */
-    public CompletionStage<Found> locateWithEntries(long position, @Nullable KnownEntry known, boolean needsProof) {
+    public CompletionStage<Found> locateWithEntries(
+            long position, @Nullable KnownEntry known, boolean needsProof, long shownEnd) {
         ReadSource source = broker().readSource();
         if (broker().boundary() != null || source.serverId() != MixAll.MASTER_ID || !broker().answers()) {
             return locate(position);
@@ -213,13 +214,13 @@ public final class LightQueue {
                 this::saw,
                 buckets.isUnused() ? null : end -> new Stored(own).locateBefore(position, end));
         return askWithoutBoundary(() -> ask(
-                () -> inOwn.run(known, needsProof),
+                () -> inOwn.run(known, needsProof, shownEnd),
                 Found::end,
                 merged -> needsProof && known != null
-                        ? merged.locateOwnFirst(inOwn.run(known, true), () -> locateInBucket(position))
+                        ? merged.locateOwnFirst(inOwn.run(known, true, 0), () -> locateInBucket(position))
                         : merged.locate(
                                 locateInBucket(position),
-                                inBucket -> inOwn.run(known, needsProof || !inBucket.isAtEnd()))));
+                                inBucket -> inOwn.run(known, needsProof || !inBucket.isAtEnd(), 0))));
     }
 
     private CompletionStage<Found> locateInBucket(long position) {

@@ -41,24 +41,30 @@ record TailSearch(
      * queue, so no reader may start there.
      *
      * @param needsProof whether a reader starts in any case
+     * @param shownEnd an earlier end of the queue, behind the known entry; otherwise 0. The pull then tells the present one
      */
-    CompletionStage<Found> run(@Nullable KnownEntry known, boolean needsProof) {
+    CompletionStage<Found> run(@Nullable KnownEntry known, boolean needsProof, long shownEnd) {
         Broker broker = queue.broker();
         if (known == null || known.logGeneration() != broker.logGeneration() || known.position() >= position) {
-            return calls.endAtMaster(queue).thenCompose(this::runBefore);
+            return end(shownEnd).thenCompose(this::runBefore);
         }
         // Otherwise the queue may have been deleted, and a pull would create it.
         boolean isKept = broker.logStart().keeps(known.position(), broker.host().nanos());
         if (isKept && needsProof) {
             return runFrom(known.offset(), MOST_ENTRIES);
         }
-        return calls.endAtMaster(queue).thenCompose(end -> {
+        return end(shownEnd > known.offset() + 1 ? shownEnd : 0).thenCompose(end -> {
             long count = end - known.offset();
             if (count == 1 && isKept) {
                 return CompletableFuture.completedStage(new Found(end, end));
             }
             return count >= 1 && count <= MOST_ENTRIES ? runFrom(known.offset(), count) : runBefore(end);
         });
+    }
+
+    /** A search in the index would take an earlier end for the present one. */
+    private CompletionStage<Long> end(long shown) {
+        return shown > 0 && inIndex == null ? CompletableFuture.completedStage(shown) : calls.endAtMaster(queue);
     }
 
     private CompletionStage<Found> runBefore(long end) {

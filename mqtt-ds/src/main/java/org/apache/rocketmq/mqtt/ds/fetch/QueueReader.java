@@ -330,9 +330,12 @@ public record QueueReader(
     }
 
     /** See {@link LightQueue#locateWithEntries}. */
-    public CompletionStage<Found> locateWithEntries(long position, @Nullable KnownEntry known, boolean needsProof) {
+    public CompletionStage<Found> locateWithEntries(
+            long position, @Nullable KnownEntry known, boolean needsProof, long shownEnd) {
         meters.offsetSearches.increment();
-        return queue.broker().offsetSearches().run(() -> queue.locateWithEntries(position, known, needsProof));
+        return queue.broker()
+                .offsetSearches()
+                .run(() -> queue.locateWithEntries(position, known, needsProof, shownEnd));
     }
 
     /** Passes unwanted entries from an offset on. */

@@ -7,6 +7,9 @@ import io.netty.channel.EventLoopGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventLoops {
 
+    private final AtomicInteger handedOut = new AtomicInteger();
     private volatile EventLoop[] loops = {};
     private volatile @Nullable Supplier<? extends Channel> sockets;
 
@@ -38,6 +42,32 @@ public final class EventLoops {
             }
         }
         return null;
+    }
+
+    /**
+     * One loop after the other, for work that belongs to no client. The result runs a task at once if it is called on its
+     * loop. So it does if there are no loops, and when they have stopped, because the task may have to fail its messages.
+     */
+    public Executor next() {
+        EventLoop[] all = loops;
+        if (all.length == 0) {
+            return Runnable::run;
+        }
+        EventLoop loop = all[Math.floorMod(handedOut.getAndIncrement(), all.length)];
+        return task -> {
+            if (loop.inEventLoop() || !tryPost(loop, task)) {
+                task.run();
+            }
+        };
+    }
+
+    private static boolean tryPost(EventLoop loop, Runnable task) {
+        try {
+            loop.execute(task);
+            return true;
+        } catch (RejectedExecutionException stopped) {
+            return false;
+        }
     }
 
     /** Always in the same order. */

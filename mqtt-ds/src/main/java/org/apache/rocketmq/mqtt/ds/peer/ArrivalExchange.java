@@ -270,12 +270,15 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
 
     @Override
     public @Nullable CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues) {
+        if (outboxes.isEmpty()) {
+            return null;
+        }
+        Set<String> nodes = new LinkedHashSet<>(4);
+        queues.forEach(queue -> interested.of(queue, nodes::add));
         CompletionStage<Void> all = null;
-        for (Map.Entry<String, PeerOutbox> peer : outboxes.entrySet()) {
-            boolean mayWait = peer.getValue().mayHaveOpenNotices()
-                    && queues.stream()
-                            .anyMatch(queue -> readersOf(queue, livingPeers).contains(peer.getKey()));
-            CompletionStage<Void> answered = mayWait ? peer.getValue().whenKnown() : null;
+        for (String node : nodes) {
+            PeerOutbox outbox = outboxes.get(node);
+            CompletionStage<Void> answered = outbox == null ? null : outbox.whenKnown();
             if (answered != null) {
                 all = all == null ? answered : all.thenCombine(answered, (one, other) -> null);
             }

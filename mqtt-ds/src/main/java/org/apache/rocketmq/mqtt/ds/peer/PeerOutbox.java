@@ -126,11 +126,6 @@ final class PeerOutbox {
         return peers.isLinked(node) && !isLinkFailing;
     }
 
-    /** False if {@link #whenKnown} is null. */
-    boolean mayHaveOpenNotices() {
-        return unfed.get() != known.get();
-    }
-
     /** See {@link ArrivalListener#whenKnownToPeers}. */
     @Nullable
     CompletionStage<Void> whenKnown() {

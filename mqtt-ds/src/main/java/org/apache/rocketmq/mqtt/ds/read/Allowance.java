@@ -3,26 +3,26 @@ package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.concurrent.TimeUnit;
 
-/** Allows something a number of times in each minute. Guarded by this. */
+/** Allows something a number of times in each second or minute. Guarded by this. */
 final class Allowance {
 
-    private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
-
-    private final int perMinute;
+    private final int most;
+    private final long periodNanos;
     private long sinceNanos;
     private int taken;
 
-    Allowance(int perMinute, long nowNanos) {
-        this.perMinute = perMinute;
+    Allowance(int most, TimeUnit period, long nowNanos) {
+        this.most = most;
+        this.periodNanos = period.toNanos(1);
         this.sinceNanos = nowNanos;
     }
 
     synchronized boolean tryTake(long nowNanos) {
-        if (nowNanos - sinceNanos >= MINUTE) {
+        if (nowNanos - sinceNanos >= periodNanos) {
             sinceNanos = nowNanos;
             taken = 0;
         }
-        if (taken == perMinute) {
+        if (taken == most) {
             return false;
         }
         taken++;

@@ -2,11 +2,13 @@
 package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -55,6 +57,9 @@ final class Feed {
     private final Listener listener;
     private final QueueReaderContext context;
 
+    /** Its pulls begin on this loop, so that their answers arrive there. */
+    private final Executor loop;
+
     private final Owner owner;
 
     private Phase phase = Phase.WORKING;
@@ -75,6 +80,11 @@ final class Feed {
 
     /** At most one for each running pull of a reader. */
     private final NavigableMap<Long, CompletableFuture<Void>> reaching = new TreeMap<>();
+
+    /** For {@link #readOn}, whose calls {@link EarlyEnds} limits: those that wait for a pull, and those that have one. */
+    private final List<CompletableFuture<Void>> unread = new ArrayList<>(0);
+
+    private final List<CompletableFuture<Void>> reading = new ArrayList<>(0);
 
     private boolean isWatched;
 
@@ -105,14 +115,21 @@ final class Feed {
     private record Pull(long offset, long indexed, CompletionStage<PullResponse> response) {}
 
     /** @param start log position of the first entry to read; -1 while it is not known */
-    Feed(BrokerCalls calls, QueueAddress queue, LongSupplier start, Listener listener, QueueReaderContext context) {
+    Feed(
+            BrokerCalls calls,
+            QueueAddress queue,
+            LongSupplier start,
+            Listener listener,
+            Executor loop,
+            QueueReaderContext context) {
         this.calls = calls;
         this.queue = queue;
         this.broker = queue.broker();
         this.start = start;
         this.listener = listener;
         this.context = context;
-        this.owner = context.newOwner();
+        this.loop = loop;
+        this.owner = new Owner(loop, context.scheduler());
     }
 
     /** To be called once. */
@@ -151,6 +168,19 @@ final class Feed {
         CompletableFuture<Void> reached = reaching.computeIfAbsent(position, first -> new CompletableFuture<>());
         restart();
         return reached;
+    }
+
+    /**
+     * Begins the pull that {@link #reach} is going to need, for a message that another light queue has just shown without
+     * its log position. The result takes that position as soon as it is known.
+     */
+    LongConsumer readOn() {
+        CompletableFuture<Void> read = new CompletableFuture<>();
+        owner.execute(() -> unread.add(read));
+        restart();
+        return position -> {
+            CompletionStage<Void> unused = read.thenRunAsync(() -> pass(position), owner);
+        };
     }
 
     boolean hasPassed(long position) {
@@ -224,7 +254,9 @@ final class Feed {
         }
         ahead.clear();
         long indexed = indexedTo;
-        boolean isHeld = mayHold && indexed <= readTo;
+        reading.addAll(unread);
+        unread.clear();
+        boolean isHeld = mayHold && indexed <= readTo && reading.isEmpty();
         CompletionStage<PullResponse> pull = request(offset, MOST_PER_PULL, isHeld);
         Runnable take = () -> handle(pull, pulled -> onPulled(pulled, indexed));
         Runnable onAnswer = isHeld ? waitIn(Phase.HOLDING, take) : take;
@@ -234,9 +266,11 @@ final class Feed {
     /** A held pull joins the one that was given up at its offset, so that these do not pile up at the broker. */
     private CompletionStage<PullResponse> request(long from, int most, boolean isHeld) {
         context.meters().feedPulls.increment();
-        CompletionStage<PullResponse> pull = Stages.invoke(() -> isHeld
-                ? calls.pullTogether(queue, PullFilter.ALL, from, most, context.holdMillis())
-                : calls.pullLatest(queue, from, most, 0));
+        CompletionStage<PullResponse> pull = Stages.start(
+                () -> isHeld
+                        ? calls.pullTogether(queue, PullFilter.ALL, from, most, context.holdMillis())
+                        : calls.pullLatest(queue, from, most, 0),
+                loop);
         return calls.messagesWithKnownBoundary(broker, pull);
     }
 
@@ -264,11 +298,13 @@ final class Feed {
                 pass(lastEntry);
                 pullAhead(response.max(), entries.size());
                 step(false);
+            } else if (offset < response.max()) {
+                onEnd(-1); // the rest would not fill a pull, so it waits for more
             } else {
-                onEnd(offset < response.max() ? -1 : indexed); // the rest would not fill a pull, so it waits for more
+                onAllRead(indexed);
             }
         } else if (response.outcome() == PullResponse.Outcome.NOTHING_NEW) {
-            onEnd(indexed);
+            onAllRead(indexed);
         } else if (response.next() > offset) {
             offset = response.next();
             listener.onGap();
@@ -305,10 +341,17 @@ final class Feed {
         lastEntry = broker.positionOf(Reference.lastOffsetOf(entries.get(entries.size() - 1)));
     }
 
+    private void onAllRead(long indexed) {
+        List<CompletableFuture<Void>> read = List.copyOf(reading);
+        reading.clear();
+        read.forEach(each -> each.complete(null));
+        onEnd(indexed);
+    }
+
     private void onEnd(long indexed) {
         failures = 0;
         pass(Math.max(lastEntry, indexed));
-        if (Math.max(urgentTo, indexedTo) > readTo) {
+        if (Math.max(urgentTo, indexedTo) > readTo || !unread.isEmpty() || !reading.isEmpty()) {
             step(true);
         } else {
             pause(PAUSE_MILLIS);

@@ -91,7 +91,12 @@ final class Feeds implements Feed.Listener {
             return known;
         }
         Feed fresh = new Feed(
-                cluster.calls(), QueueAddress.ofLightQueue(broker, name.value()), () -> startAt(broker), this, context);
+                cluster.calls(),
+                QueueAddress.ofLightQueue(broker, name.value()),
+                () -> startAt(broker),
+                this,
+                cluster.eventLoops().next(),
+                context);
         known = feeds.putIfAbsent(broker, fresh);
         if (known == null && !closed) {
             cluster.onLightQueueUse(name.value());

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -217,8 +218,10 @@ final class QueuePuller {
         long generation = reader.offsetGeneration();
         long position = Math.max(view.earliest, progress.readTo() + 1);
         takeCheck();
-        CompletionStage<Found> started = reader.locateWithEntries(
-                position, window.start() == null ? view.queue.knownEntryAt(broker) : null, true);
+        KnownEntry known = window.start() == null ? view.queue.knownEntryAt(broker) : null;
+        CompletionStage<Found> started = context.earlyEnds()
+                .apply(view.queue.name(), broker)
+                .thenSearch(shownEnd -> reader.locateWithEntries(position, known, true, shownEnd));
         search = started;
         started.whenComplete((found, fault) -> search = null)
                 .thenAcceptAsync(

@@ -6,6 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.fetch.LmqMeters;
@@ -17,6 +18,7 @@ import org.apache.rocketmq.mqtt.ds.fetch.SharedEntries;
  *
  * @param refresh asks a broker where its commit log ends
  * @param feedReaches see {@link Feed#reach}
+ * @param earlyEnds see {@link EarlyEnds#take}
  */
 record QueueReaderContext(
         Executor pullLoop,
@@ -27,6 +29,7 @@ record QueueReaderContext(
         LmqMeters meters,
         Function<Broker, CompletionStage<?>> refresh,
         BiFunction<Broker, Long, CompletionStage<Void>> feedReaches,
+        BiFunction<QueueName, Broker, EarlyEnds.Question> earlyEnds,
         OtherQueues otherQueues,
         SharedEntries sharedEntries,
         Host host) {

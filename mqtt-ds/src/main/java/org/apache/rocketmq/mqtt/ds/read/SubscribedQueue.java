@@ -384,7 +384,7 @@ final class SubscribedQueue {
      * Reads what a resumed subscriber missed. Most queues of a returning fleet have no such messages, and then get no
      * reader. An existing reader gets them when they are announced.
      */
-    void readMissed(Broker broker, QueueReader reader, @Nullable KnownEntry known) {
+    void readMissed(Broker broker, QueueReader reader, @Nullable KnownEntry known, EarlyEnds.Question early) {
         if (!broker.isKnown() || readers.containsKey(broker)) {
             return;
         }
@@ -396,8 +396,9 @@ final class SubscribedQueue {
         Search search = new Search(broker.name(), reader, generation, new CompletableFuture<>());
         beginSearch(search);
         signalChange();
-        CompletionStage<Found> unused = reader.locateWithEntries(
-                        earliestStart(broker, ArrivalListener.UNKNOWN), known, false)
+        long position = earliestStart(broker, ArrivalListener.UNKNOWN);
+        CompletionStage<Found> unused = early.thenSearch(
+                        shownEnd -> reader.locateWithEntries(position, known, false, shownEnd))
                 .whenComplete((found, fault) -> {
                     boolean isValid = fault == null && reader.offsetGeneration() == generation;
                     // A slave may lack entries behind its end.

@@ -12,12 +12,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.internal.port.ExpectedResumes;
 import org.apache.rocketmq.mqtt.common.internal.port.LogCuts;
 import org.apache.rocketmq.mqtt.common.internal.port.Offer;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
@@ -56,7 +59,8 @@ import org.apache.rocketmq.mqtt.ds.read.RecentArrivals.Arrival;
 import org.jspecify.annotations.Nullable;
 
 /** The light queues with subscribers on this node, read at a broker from the first message on. Thread-safe. */
-public final class SubscribedQueues implements LightQueues, BrokerListener, MemoryBudget.Owner, LogCuts {
+public final class SubscribedQueues
+        implements LightQueues, BrokerListener, MemoryBudget.Owner, LogCuts, ExpectedResumes {
 
     private static final int END_REQUESTS_PER_MINUTE = 600;
     private static final int EARLY_QUEUES = 1_024;
@@ -71,6 +75,7 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
     private final RecentBursts bursts;
     private final Map<QueueName, SubscribedQueue> queues = new ConcurrentHashMap<>();
     private final Feeds feeds;
+    private final EarlyEnds earlyEnds;
     private final SharedReads<Delivery.Queued, Optional<StoredMessage>> rereads;
     private final SubscribedQueue.ReaderFactory readerFactory = this::newReader;
 
@@ -104,7 +109,8 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
             Scheduler scheduler,
             Meters meters) {
         this.earlyArrivals = new RecentArrivals(EARLY_QUEUES, cluster.host()::nanos);
-        this.endRequests = new Allowance(END_REQUESTS_PER_MINUTE, cluster.host().nanos());
+        this.endRequests = new Allowance(
+                END_REQUESTS_PER_MINUTE, TimeUnit.MINUTES, cluster.host().nanos());
         this.cluster = cluster;
         this.starting = new StartingSubscriptions(
                 scheduler::after, () -> cluster.possible().stream().allMatch(Broker::takesMessages));
@@ -122,6 +128,8 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
                 cluster.calls(), settings.dispatchTopic(), meters.counter("mqtt_queue_fillers"), lmqMeters.displaced);
         QueueWindow.Memory memory =
                 new QueueWindow.Memory(MemoryBudget.ofGateway(settings.windowMemory(), meters), cluster.host());
+        this.earlyEnds =
+                new EarlyEnds(cluster.calls(), mayHavePeers ? this::readFeedOn : broker -> position -> {}, scheduler);
         this.context = new QueueReaderContext(
                 cluster.calls().pullLoop(),
                 scheduler,
@@ -131,6 +139,7 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
                 lmqMeters,
                 cluster.commitLogs()::refreshMark,
                 mayHavePeers ? this::feedReaches : (broker, position) -> CompletableFuture.completedStage(null),
+                earlyEnds::take,
                 this::expect,
                 new SharedEntries(cluster.calls(), this::expect),
                 cluster.host());
@@ -261,9 +270,26 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
             if (entry != null && broker.logStart().takeRenewal(cluster.host().nanos())) {
                 CompletionStage<Void> unused = cluster.commitLogs().refresh(broker);
             }
-            joined.readMissed(broker, reader(queue, broker), entry);
+            joined.readMissed(broker, reader(queue, broker), entry, earlyEnds.take(queue, broker));
         }
         return interest(joined, subscriber);
+    }
+
+    /** With buckets, the search has other steps. A queue with subscribers needs none. */
+    @Override
+    public boolean expectResume(QueueName queue, Map<String, KnownEntry> known) {
+        if (queues.containsKey(queue)) {
+            return true;
+        }
+        if (!buckets.isUnused() || !earlyEnds.takeTurn()) {
+            return false;
+        }
+        for (Broker broker : cluster.brokers()) {
+            if (broker.isKnown() && broker.answers() && broker.boundary() == null) {
+                earlyEnds.ask(queue, broker, known.get(broker.name()));
+            }
+        }
+        return true;
     }
 
     @Override
@@ -423,6 +449,10 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
         return feeds.at(broker).reach(position);
     }
 
+    private LongConsumer readFeedOn(Broker broker) {
+        return feeds.at(broker).readOn();
+    }
+
     private void expect(QueueName name, Broker broker, long position) {
         SubscribedQueue queue = queues.get(name);
         if (queue != null) {
@@ -569,7 +599,7 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
             if (queue.readers().containsKey(broker)) {
                 queue.check(broker); // a slave may have lacked messages
             } else {
-                queue.readMissed(broker, reader(queue.name(), broker), null);
+                queue.readMissed(broker, reader(queue.name(), broker), null, EarlyEnds.NOT_ASKED);
             }
         });
     }

@@ -81,13 +81,10 @@ final class DispatchWriter implements ReferenceStore {
     @Override
     public @Nullable Broker homeOf(Message message) {
         TopicQueues queues = senders.context().topics().known(topicFor(message.topic()));
-        QueueAddress home = queues == null ? null : layout().home(queues, message.topic(), message.publisher(), 0);
+        QueueAddress home = queues == null
+                ? null
+                : senders.context().layout().home(queues, message.topic(), message.publisher(), 0);
         return home != null && senders.formats().hasReferences() ? home.broker() : null;
-    }
-
-    @Override
-    public Layout layout() {
-        return senders.context().layout();
     }
 
     @Override

@@ -90,9 +90,6 @@ public interface ReferenceStore {
     @Nullable
     Broker homeOf(Message message);
 
-    /** That of {@link #homeOf}. */
-    Layout layout();
-
     Formats formats();
 
     /**

@@ -29,8 +29,6 @@ import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
-import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
-import org.apache.rocketmq.mqtt.ds.send.Layout;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
 import org.jspecify.annotations.Nullable;
 
@@ -207,11 +205,6 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
     @Override
     public Broker homeOf(Message message) {
         return atHome.test(message) ? origin : elsewhere;
-    }
-
-    @Override
-    public Layout layout() {
-        return new Layout(BrokerChoice.FIRST_LEVEL, Set.of());
     }
 
     @Override

@@ -441,6 +441,7 @@ final class MergingReaderTest {
                 assignment,
                 delayed,
                 Runnable::run,
+                () -> Runnable::run,
                 pullTerms,
                 new SharedReaders());
         MergingReader reader = new MergingReader(addresses, context);

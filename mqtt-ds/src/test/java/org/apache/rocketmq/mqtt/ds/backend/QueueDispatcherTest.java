@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -176,7 +177,46 @@ final class QueueDispatcherTest {
         send("t/elsewhere", "t/a", "t/elsewhere", "t/b", "t/elsewhere", "t/a");
         dispatch();
 
-        assertThat(lightQueues.stored).containsExactly("burst[0, 2, 4]", "[1, 3, 5]");
+        assertThat(lightQueues.stored).containsExactlyInAnyOrder("burst[0, 2, 4]", "[1, 3, 5]");
+    }
+
+    /** The fake stores the requests that are under way together in the opposite order. */
+    @Test
+    void eachBrokerHasOneStepUnderWayAndKeepsItsOrder_MQTT_4_6_0_5() {
+        subscribe("t/+");
+        lightQueues.atHome = message -> message.topic().value().equals("t/a");
+        start();
+
+        send("t/x", "t/y", "t/a");
+        dispatch();
+
+        assertThat(lightQueues.stored).containsExactly("2", "0", "1");
+    }
+
+    @Test
+    void aTopicWhoseBrokerChangesDuringThePlanIsNotAddedAtBothAtOnce_MQTT_4_6_0_5() {
+        subscribe("t/+");
+        AtomicInteger asked = new AtomicInteger();
+        lightQueues.atHome = message -> asked.getAndIncrement() > 0;
+        start();
+
+        send("t/a", "t/a");
+        dispatch();
+
+        assertThat(lightQueues.stored).containsExactly("[0, 1]");
+    }
+
+    @Test
+    void stepsForTwoBrokersThatLoseTheirAnswersTogetherAreStoredOnce() {
+        subscribe("t/+");
+        lightQueues.atHome = message -> !message.topic().value().equals("t/elsewhere");
+        lightQueues.losesAnswers = true;
+        start();
+
+        send("t/elsewhere", "t/a", "t/elsewhere", "t/b", "t/elsewhere", "t/a");
+        dispatch();
+
+        assertThat(lightQueues.stored).containsExactlyInAnyOrder("burst[0, 2, 4]", "[1, 3, 5]");
     }
 
     @Test
@@ -298,7 +338,7 @@ final class QueueDispatcherTest {
         send("t/batch", LARGE).setSysFlag(MessageSysFlag.INNER_BATCH_FLAG);
         dispatch();
 
-        assertThat(lightQueues.stored).containsExactly("0", "1", "2");
+        assertThat(lightQueues.stored).containsExactlyInAnyOrder("0", "1", "2").containsSubsequence("1", "2");
     }
 
     /** In compaction topics and tiered storage, each queue counts its log offsets from 0. */
@@ -660,6 +700,7 @@ final class QueueDispatcherTest {
                 assignment,
                 delayed,
                 Runnable::run,
+                () -> Runnable::run,
                 terms,
                 new SharedReaders((topic, has) -> direct != null, topic -> CompletableFuture.completedStage(null)));
         if (direct != null) {

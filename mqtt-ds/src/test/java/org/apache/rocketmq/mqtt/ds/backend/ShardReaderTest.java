@@ -148,7 +148,8 @@ final class ShardReaderTest {
                 meters.counter("failures"),
                 meters.counter("skipped"),
                 meters.counter("expired"),
-                new LogThrottle(System::nanoTime));
+                new LogThrottle(System::nanoTime),
+                new AtomicLong());
         BackendContext context = new BackendContext(
                 cluster,
                 levels,

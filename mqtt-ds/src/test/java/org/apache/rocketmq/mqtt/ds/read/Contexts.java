@@ -60,6 +60,7 @@ final class Contexts {
                 meters,
                 refresh,
                 feedReaches,
+                (queue, broker) -> EarlyEnds.NOT_ASKED,
                 others,
                 new SharedEntries(calls, others),
                 Host.system());

@@ -238,7 +238,7 @@ final class SharedQueueReaderTest {
     void aReturningSubscriberThatMissedNothingGetsItsNextMessageFromTheFeed() throws Exception {
         queue = List.of(99_000L, 99_100L, 99_200L);
         subscribed.add(returning(99_201));
-        subscribed.readMissed(broker, calls, null);
+        subscribed.readMissed(broker, calls, null, EarlyEnds.NOT_ASKED);
         done(subscribed.searched());
         long searches = searches();
 
@@ -294,7 +294,7 @@ final class SharedQueueReaderTest {
                 new SubscribedQueue(QUEUE, (of, at, start) -> new SharedQueueReader(of, calls, start, context));
         resumed.add(returning(99_100));
 
-        resumed.readMissed(broker, calls, null);
+        resumed.readMissed(broker, calls, null, EarlyEnds.NOT_ASKED);
         resumed.onArrival(broker, 99_200, null, null);
 
         QueueWindow window = Objects.requireNonNull(resumed.readers().get(broker)).window;
@@ -309,7 +309,7 @@ final class SharedQueueReaderTest {
     void aReturningSubscriberThatMissedNothingGetsNoReader() throws Exception {
         queue = List.of(99_000L, 99_100L, 99_200L);
         subscribed.add(returning(99_201));
-        subscribed.readMissed(broker, calls, null);
+        subscribed.readMissed(broker, calls, null, EarlyEnds.NOT_ASKED);
         assertThat(done(calls.locate(broker.positionOf(99_201))).isAtEnd())
                 .as("the later of two searches")
                 .isTrue();
@@ -334,7 +334,7 @@ final class SharedQueueReaderTest {
             return end(request);
         });
         subscribed.add(returning(99_000));
-        subscribed.readMissed(broker, calls, null);
+        subscribed.readMissed(broker, calls, null, EarlyEnds.NOT_ASKED);
         CompletionStage<Long> expired = subscribed.expiredFrom(broker, calls, 0);
         asked.complete(null);
         assertThat(done(expired)).isZero();
@@ -449,7 +449,7 @@ final class SharedQueueReaderTest {
         read.add(returning(0));
         read.onArrival(broker, 100, null, null);
         resting.add(returning(200));
-        resting.readMissed(broker, calls, null);
+        resting.readMissed(broker, calls, null, EarlyEnds.NOT_ASKED);
         await().atMost(20, SECONDS).until(() -> resting.restAt(broker) != null && hasRead(read));
         SweepPlan plan = new SweepPlan(List.of(read, resting));
         plan.startWith(List.of(broker));

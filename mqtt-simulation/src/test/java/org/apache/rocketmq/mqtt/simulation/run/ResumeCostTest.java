@@ -58,7 +58,7 @@ final class ResumeCostTest {
         assertThat((double) requests / IN_ONE_BUCKET.size()).isPositive().isLessThan(2.0);
     }
 
-    /** A fleet leaves, and returns within a fifth of a second. */
+    /** A fleet leaves, and returns within a fifth of a second. The figures include eight early questions for ends of queues. */
     @ParameterizedTest
     @CsvSource({
         "NO_MESSAGE, V5, 10000, 0.3",
@@ -69,7 +69,7 @@ final class ResumeCostTest {
         "ONE_WAITS, V5, 4, 4.3",
         "ONE_WAS_DELIVERED, V4_9, 10000, 2.2",
         "ONE_WAITS, V4_9, 10000, 4.3",
-        "ONE_WAS_DELIVERED, V5_3, 10000, 2.2",
+        "ONE_WAS_DELIVERED, V5_3, 10000, 2.25",
         "ONE_WAITS, V5_3, 10000, 4.3"
     })
     void aReturningFleetCostsFewRequests(Past past, Flavour flavour, int maxLightQueues, double most) {

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.port.ExpectedResumes;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -42,6 +43,26 @@ public final class SubscriptionResume {
         this.context = steps.context();
         this.subscriptions = steps.subscriptions();
         this.steps = steps;
+    }
+
+    /** Tells the store which queues the session is about to read, as far as it wants to know. */
+    public void announce(SessionState state) {
+        if (state.subscriptions().size() > Slices.SIZE) {
+            return; // its queues are resumed one after another
+        }
+        ExpectedResumes store = ExpectedResumes.of(context.queues());
+        QueueName direct = context.queues().peerQueueOf(context.client().id());
+        if (!store.expectResume(direct, state.knownEntriesOf(direct))) {
+            return;
+        }
+        for (TopicFilter filter : state.subscriptions().keySet()) {
+            if (!filter.isShared() && !ReplayFilter.isOne(filter.value())) {
+                QueueName queue = SubscriptionState.queueOf(filter, context.queues());
+                if (!store.expectResume(queue, state.knownEntriesOf(queue))) {
+                    return;
+                }
+            }
+        }
     }
 
     /** Does most of the work of {@link #resume} for a large session beforehand, in slices. Nothing is delivered yet. */

@@ -281,6 +281,8 @@ final class ServerLink implements ServerConnection.Owner {
                         .timedOut(nameOf(connection), sinceNanos, shared.host().nanos())) {
             LOG.warn("{} does not answer, reconnecting", address);
             end();
+        } else if (connection != main && !connection.isEnded()) {
+            ping(connection); // it may carry only held pulls, and the next of these would time out much later
         }
     }
 
