@@ -64,6 +64,9 @@ public final class SimLoop extends AbstractEventExecutor implements EventLoop {
     private int tasksSinceIdle;
     private int socketsInRound;
 
+    /** With the events of sockets. */
+    long tasksRun;
+
     SimLoop(SimProcess process, String name, RandomGenerator random) {
         this.process = process;
         this.world = process.world();
@@ -128,6 +131,7 @@ public final class SimLoop extends AbstractEventExecutor implements EventLoop {
         world.runningLoop = this;
         Runnable task = nextTask();
         if (task != null) {
+            tasksRun++;
             world.trace(name.hashCode());
             if (world.log().showsTasks()) {
                 world.log().print(world.nanos(), "runs " + task, null);

@@ -62,6 +62,11 @@ public final class SimProcess {
         return added;
     }
 
+    /** How many tasks each thread has run, in the order of their creation. */
+    public List<Long> tasksOfThreads() {
+        return loops.stream().map(each -> each.tasksRun).toList();
+    }
+
     public EventLoopGroup newLoops(int threads, String threadName) {
         if (threads < 1) {
             throw new IllegalArgumentException("threads: " + threads + " (expected: > 0)");

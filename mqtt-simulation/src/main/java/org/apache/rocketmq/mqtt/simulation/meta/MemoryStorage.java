@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.rocketmq.mqtt.meta.state.storage.RangeScan;
 import org.apache.rocketmq.mqtt.meta.state.storage.Storage;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 import org.apache.rocketmq.mqtt.meta.state.storage.View;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,12 @@ public final class MemoryStorage implements Storage {
     private Map<String, NavigableMap<byte[], byte[]>> tables = new HashMap<>();
     private int snapshots;
     private long checksum;
+
+    /** Rows of all tables that were asked for by their key, outside transactions. */
+    long lookups;
+
+    /** Rows of the nodes that scans have passed. */
+    long scannedNodes;
 
     private static NavigableMap<byte[], byte[]> newTable() {
         return new TreeMap<>(Arrays::compareUnsigned);
@@ -43,12 +50,21 @@ public final class MemoryStorage implements Storage {
 
     @Override
     public byte @Nullable [] get(String table, byte[] key) {
+        lookups++;
         return tables.getOrDefault(table, EMPTY).get(key);
     }
 
     @Override
     public RangeScan scan(String table, byte @Nullable [] end) {
+        countScan(table);
         return new Scan(tables.getOrDefault(table, EMPTY), EMPTY, end);
+    }
+
+    /** Each scan of the nodes reads them all. */
+    private void countScan(String table) {
+        scannedNodes += table.equals(Table.NODES.name())
+                ? tables.getOrDefault(table, EMPTY).size()
+                : 0;
     }
 
     @Override
@@ -115,13 +131,14 @@ public final class MemoryStorage implements Storage {
         public byte @Nullable [] get(String table, byte[] key) {
             byte[] row = changed.getOrDefault(table, EMPTY).get(key);
             if (row == null) {
-                return MemoryStorage.this.get(table, key);
+                return tables.getOrDefault(table, EMPTY).get(key);
             }
             return row == DELETED ? null : row;
         }
 
         @Override
         public RangeScan scan(String table, byte @Nullable [] end) {
+            countScan(table);
             return new Scan(tables.getOrDefault(table, EMPTY), changed.getOrDefault(table, EMPTY), end);
         }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -148,6 +149,25 @@ public final class MetaGroup {
                         process(member).isAlive() && members.get(member).leadingTerm() >= 0)
                 .reduce((one, other) ->
                         members.get(one).leadingTerm() > members.get(other).leadingTerm() ? one : other);
+    }
+
+    /**
+     * What a member has done so far.
+     *
+     * @param lookups rows that its queries have asked for by their key
+     * @param polls for routes, by gateway
+     */
+    public record Work(long lookups, long scannedNodes, Map<String, Long> polls) {}
+
+    /** Unlike {@link #ask}, this counts as its work. */
+    public Answer askLeader(Query query) {
+        return members.get(leader().orElseThrow()).state().query(query);
+    }
+
+    public Work workOfLeader() {
+        SimMember leader = members.get(leader().orElseThrow());
+        MemoryStorage tables = leader.raft.disk.tables;
+        return new Work(tables.lookups, tables.scannedNodes, new TreeMap<>(leader.polls));
     }
 
     /** For a group of one. */

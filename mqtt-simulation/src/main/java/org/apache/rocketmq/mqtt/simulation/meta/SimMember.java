@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.simulation.meta;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
@@ -16,6 +18,7 @@ import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
 import org.apache.rocketmq.mqtt.meta.member.LeaderExpiry;
+import org.apache.rocketmq.mqtt.meta.member.MemberRequest;
 import org.apache.rocketmq.mqtt.meta.member.Replica;
 import org.apache.rocketmq.mqtt.meta.state.MetaState;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
@@ -38,6 +41,9 @@ final class SimMember implements Replica.Owner, RaftServer.StateMachine {
     private final MetaChecks checks;
     /** Until this time of the world, requests get no answer. */
     long closedUntil;
+
+    /** The polls for routes, by gateway. */
+    final Map<String, Long> polls = new TreeMap<>();
 
     SimMember(
             int self,
@@ -73,6 +79,9 @@ final class SimMember implements Replica.Owner, RaftServer.StateMachine {
     }
 
     private CompletionStage<byte[]> serve(Kind kind, byte[] request) {
+        if (kind == Kind.ROUTES && MemberRequest.CODEC.decode(request) instanceof MemberRequest.PollRoutes poll) {
+            polls.merge(poll.query().node(), 1L, Long::sum);
+        }
         return switch (kind) {
             case ENTRY -> write(request).thenApply(MetaCodec.REPLY::encode);
             case QUERY, ROUTES -> raft.caughtUp().thenCompose(done -> replica.read(ByteBuffer.wrap(request)));

@@ -47,6 +47,7 @@ public final class RocketMq {
     private Consumer<byte[]> onEntryDestroyed = body -> {};
     private Consumer<byte[]> onListed = body -> {};
     private long sent;
+    private final Map<Integer, Long> sentTo = new TreeMap<>();
 
     public RocketMq(World world, SimNetwork network, Machine nameServer) {
         this.world = world;
@@ -92,7 +93,12 @@ public final class RocketMq {
 
     /** Sends as a backend service, once, to the next queue of the first broker. Fails unless the answer is SEND_OK. */
     public CompletableFuture<Void> send(String topic, Map<String, String> properties, byte[] body) {
-        Server master = brokers.get(0).roles.master();
+        return send(0, topic, properties, body);
+    }
+
+    /** The same for the broker with an index. */
+    public CompletableFuture<Void> send(int index, String topic, Map<String, String> properties, byte[] body) {
+        Server master = brokers.get(index).roles.master();
         Map<String, String> all = new TreeMap<>(properties);
         all.putIfAbsent(
                 MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, String.format(Locale.ROOT, "BAC%029X", ++sent));
@@ -100,7 +106,7 @@ public final class RocketMq {
                 Sends.TOPIC,
                 topic,
                 Sends.QUEUE_ID,
-                Long.toString(sent % Math.max(1, master.queuesOf(topic))),
+                Long.toString(sentTo.merge(index, 1L, Long::sum) % Math.max(1, master.queuesOf(topic))),
                 Sends.BORN_MILLIS,
                 Long.toString(master.machine.millis()),
                 Sends.PROPERTIES,
