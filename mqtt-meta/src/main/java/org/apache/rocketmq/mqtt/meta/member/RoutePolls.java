@@ -41,9 +41,6 @@ final class RoutePolls {
     private final List<Barrier> barriers = new ArrayList<>();
     private boolean wakeScheduled;
 
-    /** The living nodes, as the barriers know them. */
-    private List<Node> living = List.of();
-
     /** The last revision that a node reported. */
     private record Seen(long revision, long atNanos) {}
 
@@ -53,9 +50,12 @@ final class RoutePolls {
         final long revision;
         final CompletableFuture<Boolean> reached = new CompletableFuture<>();
 
-        /** The living nodes that have not reported the revision; null until they are listed. */
+        /** The living nodes that have not reported the revision. */
+        final Set<String> lagging = new HashSet<>();
+
+        /** The nodes from which these were listed; null before that. */
         @Nullable
-        Set<String> lagging;
+        List<Node> living;
 
         Barrier(long revision) {
             this.revision = revision;
@@ -75,7 +75,7 @@ final class RoutePolls {
             if (query.cursor() == null && query.since() >= 0) {
                 seen.put(query.node(), new Seen(query.since(), host.nanos()));
                 for (Barrier each : barriers) {
-                    if (each.lagging != null && each.revision <= query.since()) {
+                    if (each.revision <= query.since()) {
                         each.lagging.remove(query.node());
                     }
                 }
@@ -152,52 +152,41 @@ final class RoutePolls {
                 || delta.clusterState() != null;
     }
 
+    /** The state is read without the lock, which the thread that applies entries needs. */
     private void checkBarriers() {
+        List<Barrier> waiting;
+        synchronized (this) {
+            waiting = List.copyOf(barriers);
+        }
+        if (waiting.isEmpty()) {
+            return;
+        }
         try {
-            takePassed().forEach(barrier -> barrier.reached.complete(true));
-        } catch (RuntimeException e) { // the callers receive the failure
-            takeAll().forEach(barrier -> barrier.reached.completeExceptionally(e));
+            List<Node> living = state.get().living(); // after the barriers, so that it is newer than each of them
+            waiting.stream().filter(barrier -> isReached(barrier, living)).forEach(barrier -> end(barrier, true));
+        } catch (RuntimeException e) { // the caller receives the failure
+            waiting.forEach(barrier -> barrier.reached.completeExceptionally(e));
+            synchronized (this) {
+                barriers.removeAll(waiting);
+            }
         }
     }
 
     /** A barrier looks at all nodes only when it is new, and when a node has joined or ended. */
-    private synchronized List<Barrier> takePassed() {
-        if (barriers.isEmpty()) {
-            return List.of();
-        }
-        List<Node> latest = state.get().living();
-        boolean hasChanged = !latest.equals(living);
-        living = latest;
-        List<Barrier> passed = new ArrayList<>(0);
-        for (Barrier each : barriers) {
-            if (each.lagging == null || hasChanged) {
-                each.lagging = nodesWithout(each.revision);
-            }
-            if (each.lagging.isEmpty()) {
-                passed.add(each);
+    private synchronized boolean isReached(Barrier barrier, List<Node> living) {
+        if (!living.equals(barrier.living)) {
+            long now = host.nanos();
+            seen.values().removeIf(node -> now - node.atNanos() > SILENT_NANOS);
+            barrier.lagging.clear();
+            for (Node node : living) {
+                Seen known = seen.get(node.name());
+                if (known == null || known.revision() < barrier.revision) {
+                    barrier.lagging.add(node.name());
+                }
             }
         }
-        barriers.removeAll(passed);
-        return passed;
-    }
-
-    private Set<String> nodesWithout(long revision) {
-        long now = host.nanos();
-        seen.values().removeIf(node -> now - node.atNanos() > SILENT_NANOS);
-        Set<String> lagging = new HashSet<>();
-        for (Node node : living) {
-            Seen known = seen.get(node.name());
-            if (known == null || known.revision() < revision) {
-                lagging.add(node.name());
-            }
-        }
-        return lagging;
-    }
-
-    private synchronized List<Barrier> takeAll() {
-        List<Barrier> all = List.copyOf(barriers);
-        barriers.clear();
-        return all;
+        barrier.living = living; // the same object is compared at once
+        return barrier.lagging.isEmpty();
     }
 
     private void end(Barrier barrier, boolean reached) {
