@@ -98,8 +98,7 @@ final class ProxyProtocolHandlerTest {
             RawClient client = server.with(new RawClient(server.address("tcp")));
             client.send(header, connect("c"));
             assertThat(client.isClosed()).isTrue();
-            await().until(() -> server.faults("proxy_header") == 1);
-            assertThat(server.connects("protocol_error")).isEqualTo(1);
+            await().until(() -> server.faults("proxy_header") == 1 && server.connects("protocol_error") == 1);
             assertThat(server.seen).isEmpty();
         }
     }
