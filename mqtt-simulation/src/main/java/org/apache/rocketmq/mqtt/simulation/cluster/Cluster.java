@@ -148,6 +148,12 @@ public final class Cluster {
         writeSettings();
     }
 
+    /** Each gateway lacks the key {@code compatibleWith} from its next start on. */
+    public void finishUpgrade() {
+        keys = new ClusterKeys(variant.with("compatibleWith", "none"));
+        writeSettings();
+    }
+
     /** Starts further groups of the metadata, which each gateway has from its next start on. */
     public void addGroups(int count) {
         for (int i = 0; i < count; i++) {
