@@ -58,6 +58,11 @@ record Dispatch(
         return blockOf(stored.getQueueOffset());
     }
 
+    /** About how many messages of all queues come before its own reaches the next block, if they take turns. */
+    long messagesLeftInBlock() {
+        return (block() + BLOCK_SIZE - stored.getQueueOffset()) * blocks.size();
+    }
+
     int queueId() {
         return stored.getQueueId();
     }

@@ -39,6 +39,9 @@ record DispatchStep(List<Dispatch> messages, Form form) {
     /** The same if another gateway reads it. Storing so many bytes again takes about as long as its second request. */
     private static final int LARGE_FOR_PEER = 32 << 10;
 
+    /** A producer rotates over the queues, so this many messages show each of the usual four or eight. */
+    private static final int MOST_LEFT_TO_NEXT = 8;
+
     private static final long MOST_BYTES = 256 << 10;
 
     /** Brokers delete a message that much before its reference, which shortens the time for which devices can get it. */
@@ -54,19 +57,47 @@ record DispatchStep(List<Dispatch> messages, Form form) {
         if (homes.size() < needed.size()) { // a copy may go to any broker
             return List.of(planCopies(needed));
         }
-        Map<Broker, List<Row>> byHome = new LinkedHashMap<>();
+        Map<Broker, List<Dispatch>> byHome = new LinkedHashMap<>();
         for (int i = 0; i < needed.size(); i++) {
-            Dispatch each = needed.get(i);
-            Form form = formOf(each, homes.get(i), broker, references);
-            List<Row> rows = byHome.computeIfAbsent(homes.get(i), first -> new ArrayList<>());
-            Row last = rows.isEmpty() ? null : rows.get(rows.size() - 1);
-            if (last != null && last.form == form && form != Form.COPY && last.hasRoomFor(each, broker, references)) {
-                last.add(each);
-            } else {
-                rows.add(new Row(form, each));
+            byHome.computeIfAbsent(homes.get(i), first -> new ArrayList<>()).add(needed.get(i));
+        }
+        List<List<DispatchStep>> plan = new ArrayList<>();
+        byHome.forEach((home, messages) -> plan.add(planAt(home, messages, broker, references)));
+        return plan;
+    }
+
+    private static List<DispatchStep> planAt(
+            Broker home, List<Dispatch> messages, Broker broker, ReferenceStore references) {
+        List<DispatchStep> steps = new ArrayList<>();
+        for (int first = 0; first < messages.size(); ) {
+            Row row = new Row(formOf(messages.get(first), home, broker, references), messages.get(first));
+            for (Dispatch next : messages.subList(first + 1, messages.size())) {
+                if (row.form == Form.COPY
+                        || formOf(next, home, broker, references) != row.form
+                        || !row.hasRoomFor(next, broker, references)) {
+                    break;
+                }
+                row.add(next);
+            }
+            int end = first + row.all.size();
+            end = row.all.size() == Reference.MOST ? bestStartNear(end, messages) : end;
+            steps.addAll(row.steps(end - first, references));
+            first = end;
+        }
+        return steps;
+    }
+
+    /**
+     * A step ends with the {@linkplain Dispatch#block block} of its first message. So if the message at the end of a full
+     * step is late in its block, the next step rather begins with an earlier one of another queue.
+     */
+    private static int bestStartNear(int end, List<Dispatch> messages) {
+        for (int start = end; start < messages.size() && start > end - MOST_LEFT_TO_NEXT; start--) {
+            if (messages.get(start).messagesLeftInBlock() >= Reference.MOST) {
+                return start;
             }
         }
-        return byHome.values().stream().map(rows -> stepsOf(rows, references)).toList();
+        return end;
     }
 
     /**
@@ -84,10 +115,6 @@ record DispatchStep(List<Dispatch> messages, Form form) {
             homes = again;
         }
         return homes;
-    }
-
-    private static List<DispatchStep> stepsOf(List<Row> rows, ReferenceStore references) {
-        return rows.stream().flatMap(row -> row.steps(references).stream()).toList();
     }
 
     private static List<DispatchStep> planCopies(List<Dispatch> messages) {
@@ -141,11 +168,13 @@ record DispatchStep(List<Dispatch> messages, Form form) {
             bytes += next.message().weight();
         }
 
-        List<DispatchStep> steps(ReferenceStore references) {
+        /** For so many of its messages. */
+        List<DispatchStep> steps(int count, ReferenceStore references) {
+            List<Dispatch> taken = all.subList(0, count);
             boolean pays = form == Form.REFERENCE
-                    ? all.size() >= FEWEST_FOR_REFERENCE || isLarge(all.get(0), references)
-                    : all.size() >= FEWEST_FOR_BURST;
-            return pays ? List.of(new DispatchStep(all, form)) : planCopies(all);
+                    ? count >= FEWEST_FOR_REFERENCE || isLarge(all.get(0), references)
+                    : count >= FEWEST_FOR_BURST;
+            return pays ? List.of(new DispatchStep(taken, form)) : planCopies(taken);
         }
 
         private static boolean isLarge(Dispatch message, ReferenceStore references) {

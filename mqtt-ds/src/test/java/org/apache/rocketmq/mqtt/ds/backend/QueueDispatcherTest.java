@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -178,6 +179,26 @@ final class QueueDispatcherTest {
         dispatch();
 
         assertThat(lightQueues.stored).containsExactlyInAnyOrder("burst[0, 2, 4]", "[1, 3, 5]");
+    }
+
+    /** The queues are at different places of their blocks, and parallel sends arrive in any order. */
+    @Test
+    void aBacklogInFourUnevenQueuesFillsItsReferences() {
+        useQueues(4);
+        subscribe("t/a");
+        IntStream.range(0, 4).forEach(queue -> IntStream.range(0, 9 * queue).forEach(i -> send("t/none", 10, queue)));
+        List<Integer> queueIds = new ArrayList<>(List.of(0, 1, 2, 3));
+        Random random = new Random(1);
+        for (int round = 0; round < 1_000; round++) {
+            Collections.shuffle(queueIds, random);
+            queueIds.forEach(queue -> send("t/a", 10, queue));
+        }
+        start();
+
+        dispatch();
+
+        assertThat(lightQueues.stored.get(lightQueues.stored.size() - 1)).endsWith(count - 1 + "]");
+        assertThat(4_000.0 / lightQueues.stored.size()).isGreaterThan(58);
     }
 
     /** The fake stores the requests that are under way together in the opposite order. */

@@ -56,7 +56,9 @@ final class FilledRoutesTest {
             long before = group.workOfLeader().lookups();
             Query last = new Query.FindRoutes(List.of(CountedCluster.topicOf(999)), List.of());
             assertThat(((Answer.FoundRoutes) group.askLeader(last)).rows()).hasSize(1);
-            assertThat(group.workOfLeader().lookups() - before).as("no row for each gateway").isEqualTo(4);
+            assertThat(group.workOfLeader().lookups() - before)
+                    .as("no row for each gateway")
+                    .isEqualTo(4);
         }
     }
 
