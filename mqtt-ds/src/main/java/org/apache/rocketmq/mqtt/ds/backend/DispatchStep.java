@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
-import com.google.common.collect.Sets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -159,7 +158,13 @@ record DispatchStep(List<Dispatch> messages, Form form) {
                     && next.isInBlockOf(first)
                     && first.finder().covers(next.finder())
                     && (next.queueId() == first.queueId() || canSpanQueues)
-                    && (queues.containsAll(next.queues()) || ReferenceStore.canName(Sets.union(queues, next.queues())));
+                    && (queues.containsAll(next.queues()) || canAlsoName(next.queues()));
+        }
+
+        private boolean canAlsoName(Set<QueueName> further) {
+            Set<QueueName> named = new HashSet<>(queues);
+            named.addAll(further);
+            return ReferenceStore.canName(named);
         }
 
         void add(Dispatch next) {
