@@ -25,7 +25,7 @@ final class BatchLimit {
     static final long BATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The objects that stand for one message. */
-    private static final int OVERHEAD_BYTES = 1 << 10;
+    private static final long OVERHEAD_BYTES = 1 << 10;
 
     private final AtomicLong bytesOfAll;
     private int messages = FEWEST;
