@@ -365,6 +365,8 @@ final class Feed {
     /** @return null, as {@code exceptionally} needs a value */
     private @Nullable Void pauseAfter(Throwable fault) {
         context.meters().pullFailures.increment();
+        reading.clear(); // reach() does without them, and they must not pile up while the broker refuses the feed
+        unread.clear();
         LOG.debug("queue={} pull failed, retry in {} ms: {}", queue, RETRIES.pauseMillis(failures), fault.toString());
         pause(RETRIES.pauseMillis(failures++));
         return null;

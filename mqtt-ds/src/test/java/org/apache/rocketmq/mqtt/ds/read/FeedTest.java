@@ -113,6 +113,17 @@ final class FeedTest {
     }
 
     @Test
+    void passesAShownMessageOnlyAfterAPullThatBeganLater() {
+        startAndHold();
+        entries = List.of(100L, 200L);
+
+        feed.readOn().accept(300);
+
+        await().atMost(20, SECONDS).until(() -> feed.hasPassed(300));
+        assertThat(read).containsExactly(100L, 200L);
+    }
+
+    @Test
     void leavesOneHeldPullAtTheBroker() throws Exception {
         startAndHold();
 
