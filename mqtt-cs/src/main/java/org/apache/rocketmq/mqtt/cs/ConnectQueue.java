@@ -30,10 +30,7 @@ public final class ConnectQueue {
     /** The number of permits while the metadata is near or busy. */
     public static final int PERMITS = 32;
 
-    /**
-     * More sessions that read what they have missed would not be faster, and their clients would give up after the CONNACK.
-     * Across zones, the limit grows with the permits.
-     */
+    /** More sessions that read what they have missed would not be faster, and their clients would give up after the CONNACK. */
     public static final int MOST_RESUMES = 128;
 
     /** A login that takes longer waits for a password check, a service or its client, and returns its permit. */
@@ -221,11 +218,7 @@ public final class ConnectQueue {
         while (logins.size() + claims >= permits.count() && !logins.isEmpty() && nanosUntilExpiry() <= 0) {
             logins.remove(logins.iterator().next());
         }
-        return logins.size() + claims < permits.count() && mayResume();
-    }
-
-    private boolean mayResume() {
-        return resumes < Math.max(MOST_RESUMES, permits.count());
+        return logins.size() + claims < permits.count() && resumes < MOST_RESUMES;
     }
 
     private long nanosUntilExpiry() {
@@ -249,7 +242,7 @@ public final class ConnectQueue {
         }
         if (hasRoom()) {
             planStart();
-        } else if (mayResume() && !logins.isEmpty() && !isExpiryPlanned) {
+        } else if (resumes < MOST_RESUMES && !logins.isEmpty() && !isExpiryPlanned) {
             isExpiryPlanned = true;
             schedule(nanosUntilExpiry(), () -> {
                 isExpiryPlanned = false;

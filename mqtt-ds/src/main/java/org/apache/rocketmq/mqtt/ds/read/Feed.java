@@ -8,7 +8,6 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -56,9 +55,6 @@ final class Feed {
     private final LongSupplier start;
     private final Listener listener;
     private final QueueReaderContext context;
-
-    /** Its pulls begin on this loop, so that their answers arrive there. */
-    private final Executor loop;
 
     private final Owner owner;
 
@@ -115,21 +111,14 @@ final class Feed {
     private record Pull(long offset, long indexed, CompletionStage<PullResponse> response) {}
 
     /** @param start log position of the first entry to read; -1 while it is not known */
-    Feed(
-            BrokerCalls calls,
-            QueueAddress queue,
-            LongSupplier start,
-            Listener listener,
-            Executor loop,
-            QueueReaderContext context) {
+    Feed(BrokerCalls calls, QueueAddress queue, LongSupplier start, Listener listener, QueueReaderContext context) {
         this.calls = calls;
         this.queue = queue;
         this.broker = queue.broker();
         this.start = start;
         this.listener = listener;
         this.context = context;
-        this.loop = loop;
-        this.owner = new Owner(loop, context.scheduler());
+        this.owner = context.newOwner();
     }
 
     /** To be called once. */
@@ -266,11 +255,9 @@ final class Feed {
     /** A held pull joins the one that was given up at its offset, so that these do not pile up at the broker. */
     private CompletionStage<PullResponse> request(long from, int most, boolean isHeld) {
         context.meters().feedPulls.increment();
-        CompletionStage<PullResponse> pull = Stages.start(
-                () -> isHeld
-                        ? calls.pullTogether(queue, PullFilter.ALL, from, most, context.holdMillis())
-                        : calls.pullLatest(queue, from, most, 0),
-                loop);
+        CompletionStage<PullResponse> pull = Stages.invoke(() -> isHeld
+                ? calls.pullTogether(queue, PullFilter.ALL, from, most, context.holdMillis())
+                : calls.pullLatest(queue, from, most, 0));
         return calls.messagesWithKnownBoundary(broker, pull);
     }
 

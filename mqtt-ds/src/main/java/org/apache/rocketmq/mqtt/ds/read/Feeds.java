@@ -91,12 +91,7 @@ final class Feeds implements Feed.Listener {
             return known;
         }
         Feed fresh = new Feed(
-                cluster.calls(),
-                QueueAddress.ofLightQueue(broker, name.value()),
-                () -> startAt(broker),
-                this,
-                cluster.eventLoops().next(),
-                context);
+                cluster.calls(), QueueAddress.ofLightQueue(broker, name.value()), () -> startAt(broker), this, context);
         known = feeds.putIfAbsent(broker, fresh);
         if (known == null && !closed) {
             cluster.onLightQueueUse(name.value());

@@ -79,7 +79,6 @@ final class FeedTest {
                 QueueAddress.ofLightQueue(Objects.requireNonNull(cluster.broker("broker-a")), NAME),
                 () -> start,
                 listener,
-                Runnable::run,
                 Contexts.of(cluster.calls(), scheduler, new LmqMeters(meters), cluster.commitLogs()::refresh));
     }
 

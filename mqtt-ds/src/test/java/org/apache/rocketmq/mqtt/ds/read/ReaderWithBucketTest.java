@@ -122,12 +122,7 @@ final class ReaderWithBucketTest {
                 StartPoint.EARLIEST.with(broker.name(), 0), false, new Session(), Runnable::run));
         reader = new SharedQueueReader(subscribed, calls, 0, context);
         feed = new Feed(
-                cluster.calls(),
-                QueueAddress.ofLightQueue(broker, "%LMQ%feed"),
-                () -> 0,
-                new Unread(),
-                Runnable::run,
-                context);
+                cluster.calls(), QueueAddress.ofLightQueue(broker, "%LMQ%feed"), () -> 0, new Unread(), context);
 
         publish(false);
         awaitEnd(1);
