@@ -77,7 +77,7 @@ final class Feed {
     /** At most one for each running pull of a reader. */
     private final NavigableMap<Long, CompletableFuture<Void>> reaching = new TreeMap<>();
 
-    /** For {@link #readOn}, whose calls {@link EarlyEnds} limits: those that wait for a pull, and those that have one. */
+    /** The calls of {@link #readOn} that wait for a pull, and those that have one. {@link EarlyEnds} limits them. */
     private final List<CompletableFuture<Void>> unread = new ArrayList<>(0);
 
     private final List<CompletableFuture<Void>> reading = new ArrayList<>(0);

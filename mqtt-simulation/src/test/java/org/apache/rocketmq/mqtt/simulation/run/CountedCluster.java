@@ -27,7 +27,7 @@ import org.apache.rocketmq.mqtt.simulation.kernel.World;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
 
-/** A healthy cluster whose devices have stored sessions and their own topics, for tests that count its work. */
+/** A healthy cluster for tests that count its work. Its devices have stored sessions and their own topics. */
 final class CountedCluster implements AutoCloseable {
     /** The gateway that reads the topic of the commands if there are three. */
     static final int READER = 2;
@@ -54,7 +54,7 @@ final class CountedCluster implements AutoCloseable {
         clients = new Clients(process, cluster.network().of(process), cluster.endpoints(), this::send);
     }
 
-    /** A service with one thread for each broker, whose selector keeps each device at one of them. */
+    /** A service with one thread for each broker. Its selector keeps each device at one broker. */
     private CompletionStage<?> send(String topic, Map<String, String> properties, byte[] body) {
         int broker = Math.floorMod(
                 properties.get("originMqttTopic").hashCode(),
@@ -81,7 +81,7 @@ final class CountedCluster implements AutoCloseable {
         world.runFor(Duration.ofSeconds(3));
     }
 
-    /** From now on, a round trip between machines whose names begin so takes {@link #ROUND_TRIP} longer. */
+    /** From now on, a round trip between machines with these prefixes takes {@link #ROUND_TRIP} longer. */
     void separate(String these, String those) {
         for (Machine one : world.machines()) {
             for (Machine other : world.machines()) {

@@ -26,7 +26,7 @@ final class FilledRoutesTest {
     private static final int DEVICES = 45;
     private static final int LAST = 1;
 
-    /** Clean sessions, whose filters have no other route than that of their gateway. */
+    /** The sessions are clean, so a filter has no other route than that of its gateway. */
     @Test
     void commandsFindTheirDevicesWhileTheLeaderCrashesBetweenTwoSteps() {
         Map<String, String> keys = Map.of("compatibleWith", "5", Variant.MOST_ROUTES, "100");

@@ -76,7 +76,7 @@ final class GrowthTest {
         return group.workOfLeader().lookups() - before;
     }
 
-    /** The brokers are far away. Otherwise the slowest of eight links, whose delays are random, would decide. */
+    /** The brokers are far away. Otherwise the slowest of eight links with random delays would decide. */
     @Test
     void eightBrokersDrainABacklogFourTimesAsFastAsOneAndShareTheLoops() {
         Drain one = drain(1);
