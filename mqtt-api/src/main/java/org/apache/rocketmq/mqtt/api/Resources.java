@@ -30,6 +30,7 @@ import org.apache.rocketmq.mqtt.api.resource.access.SignInResource;
 import org.apache.rocketmq.mqtt.api.resource.access.StoredRuleResource;
 import org.apache.rocketmq.mqtt.api.resource.access.TenantResource;
 import org.apache.rocketmq.mqtt.api.resource.access.UserResource;
+import org.apache.rocketmq.mqtt.api.resource.clients.AbsentBacklogResource;
 import org.apache.rocketmq.mqtt.api.resource.clients.Backlog;
 import org.apache.rocketmq.mqtt.api.resource.clients.BacklogRanking;
 import org.apache.rocketmq.mqtt.api.resource.clients.ClientList;
@@ -49,6 +50,7 @@ import org.apache.rocketmq.mqtt.api.resource.clients.RefusalResource;
 import org.apache.rocketmq.mqtt.api.resource.clients.SessionChanges;
 import org.apache.rocketmq.mqtt.api.resource.clients.SessionResource;
 import org.apache.rocketmq.mqtt.api.resource.clients.SubscriptionResource;
+import org.apache.rocketmq.mqtt.api.resource.clients.SubscriptionSearch;
 import org.apache.rocketmq.mqtt.api.resource.clients.Texts;
 import org.apache.rocketmq.mqtt.api.resource.clients.TraceResource;
 import org.apache.rocketmq.mqtt.api.resource.forwards.ForwardResource;
@@ -57,6 +59,7 @@ import org.apache.rocketmq.mqtt.api.resource.messages.BoundedSearch;
 import org.apache.rocketmq.mqtt.api.resource.messages.DeadLetterResource;
 import org.apache.rocketmq.mqtt.api.resource.messages.DelayedResource;
 import org.apache.rocketmq.mqtt.api.resource.messages.DeliveryResource;
+import org.apache.rocketmq.mqtt.api.resource.messages.FlowResource;
 import org.apache.rocketmq.mqtt.api.resource.messages.MessageList;
 import org.apache.rocketmq.mqtt.api.resource.messages.MessageResource;
 import org.apache.rocketmq.mqtt.api.resource.messages.OpenTopicResource;
@@ -147,11 +150,10 @@ final class Resources {
         RefusalResource refusals = new RefusalResource(ports.insight().refusals(), calls);
         HistoryResource history =
                 new HistoryResource(ports.history(), ports.traces().omissions(), refusals, calls);
-        routes.addAll(new ClientList(
-                        ports.directory(),
-                        operations,
-                        new BacklogRanking(ports.directory(), operations, clients.backlog()))
-                .routes());
+        BacklogRanking ranking = new BacklogRanking(ports.directory(), operations, clients.backlog());
+        routes.addAll(new ClientList(ports.directory(), operations, ranking).routes());
+        routes.addAll(new AbsentBacklogResource(ranking).routes());
+        routes.addAll(new SubscriptionSearch(ports.directory(), ports.insight().subscriptions(), calls).routes());
         routes.addAll(clients.routes());
         routes.addAll(positions.routes());
         routes.addAll(refusals.routes());
@@ -198,6 +200,7 @@ final class Resources {
         routes.addAll(new SubscriptionResource(calls, messages.routes(), ports.queues()).routes());
         routes.addAll(new DeadLetterResource(clients, ports.storedQueues(), messages.redelivery(), host).routes());
         routes.addAll(topics.routes());
+        routes.addAll(new FlowResource(insight.topics(), calls).routes());
         routes.addAll(stored.routes());
         routes.addAll(new MessageList(new BoundedSearch(messages.search()), clients, topics, ports.queues()).routes());
         new FormerStarts(ports.history()).serve(calls);

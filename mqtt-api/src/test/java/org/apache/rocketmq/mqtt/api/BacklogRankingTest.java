@@ -56,6 +56,24 @@ final class BacklogRankingTest extends TwoGateways {
     }
 
     @Test
+    void sumsWhatWaitsForAbsentClients() throws Exception {
+        fleet();
+
+        assertThat(one.get("/backlog/away", "AbsentBacklog").toString())
+                .contains("\"behind\":11,", "\"behindBound\":\"at_most\"", "\"clients\":3,");
+    }
+
+    @Test
+    void theSumIsALowerBoundIfThereAreMoreAbsentClientsThanAreCounted() throws Exception {
+        for (int i = 0; i < 1_001; i++) {
+            directory.store("boat-" + i, SessionState.EMPTY);
+        }
+
+        assertThat(one.get("/backlog/away", "AbsentBacklog").toString())
+                .contains("\"behindBound\":\"at_least\"");
+    }
+
+    @Test
     void sortsConnectedAndAbsentClientsTogether() throws Exception {
         fleet();
 

@@ -23,6 +23,7 @@ final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
 
     final Map<String, String> hashes = new ConcurrentHashMap<>();
     volatile boolean allowsAll;
+    volatile List<Listener> listeners = List.of(new Listener("tls", "tls://0.0.0.0:8883", "required", false, "acme"));
     volatile Runnable whileHashing = () -> {};
 
     @Override
@@ -42,7 +43,7 @@ final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
 
     @Override
     public List<Listener> listeners() {
-        return List.of(new Listener("tls", "tls://0.0.0.0:8883", "required", false, "acme"));
+        return listeners;
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.diagnosis.Group;
 import org.apache.rocketmq.mqtt.api.report.SystemSource;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogCounter;
@@ -20,7 +21,9 @@ import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
 import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.topic.TopicLevels;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class FakeSystem implements SystemSource, LocalSubscriptions {
 
     private final FakeClients clients;
+    private final Map<ClientId, List<TopicFilter>> subscribed = new ConcurrentHashMap<>();
     private final Instant startedAt = Instant.now();
 
     volatile SystemSource.@Nullable OwnStore store;
@@ -110,6 +114,33 @@ final class FakeSystem implements SystemSource, LocalSubscriptions {
                 .thenApply(all -> all.stream()
                         .filter(each -> Tenant.of(each.client()).equals(Tenant.of(group)))
                         .toList());
+    }
+
+    @Override
+    public CompletionStage<List<ConnectedClients.Subscriber>> search(
+            Predicate<ClientId> isSearched, Predicate<TopicFilter> isWanted, int mostClients) {
+        return CompletableFuture.completedStage(subscribed.keySet().stream()
+                .filter(isSearched)
+                .sorted()
+                .map(client -> subscribed.getOrDefault(client, List.of()).stream()
+                        .filter(isWanted)
+                        .map(filter -> new ConnectedClients.Subscriber(client, filter, Qos.AT_LEAST_ONCE))
+                        .toList())
+                .filter(found -> !found.isEmpty())
+                .limit(mostClients)
+                .flatMap(List::stream)
+                .toList());
+    }
+
+    void subscribe(String client, String... topicFilters) {
+        subscribed.put(
+                new ClientId(client),
+                Stream.of(topicFilters).map(TopicFilter::new).toList());
+    }
+
+    @Override
+    public CompletionStage<Optional<Traffic>> traffic(ClientId client) {
+        return CompletableFuture.completedStage(Optional.of(new Traffic(1_234, 56_000, 7, 89, false)));
     }
 
     @Override

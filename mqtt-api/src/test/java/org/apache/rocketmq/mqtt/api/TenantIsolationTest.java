@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
@@ -72,6 +74,13 @@ final class TenantIsolationTest extends TwoGateways {
             GET /retained/message 200 of-acme /retained/message?topic=plant/1
             GET /retained/deleted 404 - /retained/deleted?topic=a/1
             GET /subscribers 200 "items":[] /subscribers?topic=a/1
+            GET /subscriptions 200 "filter":"of-acme/#" =
+            GET /subscriptions 200 "filter":"$share/g/plant/#" /subscriptions?filter=plant/1
+            GET /subscriptions 200 "next":"car" /subscriptions?filter=%23&limit=1
+            GET /subscriptions 200 "client":"car-of-acme" /subscriptions?after=car
+            GET /subscriptions 200 "filter":"of-acme" /subscriptions?state=away
+            GET /endpoints 200 of-acme =
+            GET /topics/flow 200 "plant/of-acme" /topics/flow?filter=%23
             GET /topics 200 "topic":"plant" =
             GET /topics 200 of-acme /topics?prefix=plant/
             GET /top/behind 200 of-acme =
@@ -157,7 +166,7 @@ final class TenantIsolationTest extends TwoGateways {
     private static final String OF_CLUSTER = """
             GET /overview, GET /gateways, GET /gateways/{name}, PUT /gateways/{name}/draining,
             DELETE /gateways/{name}/draining, DELETE /brokers/{name}, PUT /open-topics/{name}, GET /charts, GET /cluster, GET /listeners,
-            GET /fronts, DELETE /fronts/{name},
+            GET /fronts, DELETE /fronts/{name}, GET /backlog/away,
             GET /settings, GET /tenants, PUT /tenants/{name}, DELETE /tenants/{name},
             PUT /tenants/{name}/suspension, DELETE /tenants/{name}/suspension,
             PUT /tenants/{name}/quotas/{kind}, PUT /tenants/{name}/users/{user}, DELETE /tenants/{name}/users/{user}""";
@@ -194,6 +203,9 @@ final class TenantIsolationTest extends TwoGateways {
             addMessages(tenant, "of-" + tenant);
             addAccess(tenant, "of-" + tenant);
         }
+        two.access.listeners = Stream.of(OWN, OTHER)
+                .map(tenant -> new AccessSource.Listener("of-" + tenant, "tcp://0.0.0.0:1884", "none", false, tenant.name()))
+                .toList();
         two.clients.connect("only-default", "anna");
         token = admin(OWN, "PUT", "/tokens/boss", "{\"role\":\"admin\"}")
                 .get("token")
@@ -213,7 +225,16 @@ final class TenantIsolationTest extends TwoGateways {
         ClientId car = tenant.qualify(new ClientId("car"));
         two.clients.connect(car.value(), tenant.qualify("anna"));
         two.clients.connect(tenant.qualify("car-" + mark), tenant.qualify(""));
+        two.system.subscribe(
+                car.value(),
+                tenant.qualify(mark + "/#"),
+                tenant.qualify(new TopicFilter("$share/g/plant/#")).value());
+        two.system.subscribe(tenant.qualify("car-" + mark), tenant.qualify("#"));
         directory.store(tenant.qualify("away"), SessionState.EMPTY);
+        directory.store(
+                tenant.qualify("sleeper"),
+                new SessionState(
+                        Map.of(tenant.qualify(new TopicFilter(mark)), Qos.AT_LEAST_ONCE), Map.of(), List.of(), Map.of()));
         two.reportConnections(car.value(), tenant.equals(OWN) ? 2 : 9, mark);
         two.history
                 .before(ClientEvents.UNUSED)

@@ -59,6 +59,35 @@ final class TopicsTest extends TwoGateways {
     }
 
     @Test
+    void aFilterHasTheBusiestTopicsOfAllGateways() throws Exception {
+        for (String topic : List.of("fleet/1/gps", "fleet/2/gps", "fleet/2/gps", "fleet/2/door", "office/gps")) {
+            two.topics.add(new TopicName(topic), null);
+        }
+        one.topics.add(new TopicName("fleet/3/gps"), null);
+        two.topics.update();
+
+        JsonObject flow = one.get("/topics/flow?filter=fleet/%2B/gps", "Flow");
+        assertThat(values(flow, "topic")).containsExactly("fleet/2/gps", "fleet/1/gps", "fleet/3/gps");
+        assertThat(flow.get("isComplete").getAsBoolean()).isTrue();
+        JsonObject first = one.get("/topics/flow?filter=fleet/%2B/gps&limit=1", "Flow");
+        assertThat(values(first, "topic")).containsExactly("fleet/2/gps");
+        assertThat(first.get("isComplete").getAsBoolean()).isFalse();
+        assertThat(first.get("messagesPerSecond").getAsDouble())
+                .isPositive()
+                .isEqualTo(flow.get("messagesPerSecond").getAsDouble());
+        assertThat(one.send("GET", "/topics/flow?filter=$share/g/a", "").statusCode())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void theMessagesOfATopicNameTheRocketMqTopicThatHasThem() throws Exception {
+        one.search.add("MQTT_DEFAULT.1", message("SN0042/state", "on"), 1_000);
+
+        assertThat(values(one.get("/messages?topic=SN0042/state", "MessagePage"), "rocketMqTopic"))
+                .containsExactly("MQTT_DEFAULT");
+    }
+
+    @Test
     void manyRetainedMessagesOfOneLevelDoNotHideTheNext() throws Exception {
         String large = "x".repeat(40_000);
         for (int i = 0; i < 60; i++) {

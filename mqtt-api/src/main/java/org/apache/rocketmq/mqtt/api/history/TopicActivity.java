@@ -2,15 +2,19 @@
 package org.apache.rocketmq.mqtt.api.history;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalDouble;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import org.apache.rocketmq.mqtt.common.internal.topic.FilterComparison;
 import org.apache.rocketmq.mqtt.common.internal.topic.TopicLevels;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
@@ -145,6 +149,32 @@ public final class TopicActivity {
             }
         });
         return levels;
+    }
+
+    /** The messages per second of each topic that a filter matches. */
+    public Map<String, Double> rates(TopicFilter filter) {
+        Map<String, Double> rates = new HashMap<>();
+        topics.forEach((topic, count) -> {
+            if (filter.matches(new TopicName(topic))) {
+                rates.put(topic, count.perSecond);
+            }
+        });
+        return rates;
+    }
+
+    /**
+     * The messages per second of the topics without room, as far as a filter matches their whole branch; empty if the
+     * filter matches no topic of such a branch.
+     */
+    public OptionalDouble rateOfOthers(TopicFilter filter) {
+        return branches.entrySet().stream()
+                .filter(each -> FilterComparison.overlap(filter, below(each.getKey())))
+                .mapToDouble(each -> FilterComparison.covers(filter, below(each.getKey())) ? each.getValue().perSecond : 0)
+                .reduce(Double::sum);
+    }
+
+    private static TopicFilter below(String branch) {
+        return new TopicFilter(branch + "+/#");
     }
 
     /** Whether topics with a prefix may be missing for lack of room. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Objects;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,19 @@ final class TopicActivityTest {
                 .isCloseTo(1_000, Offset.offset(0.01));
         assertThat(activity.lacksTopics("fleet/")).isTrue();
         assertThat(activity.lacksTopics("office/")).isFalse();
+    }
+
+    @Test
+    void aFilterHasTheRateOfTopicsWithoutRoomOnlyIfItMatchesThemAll() {
+        fill();
+        pass(30);
+
+        TopicFilter all = new TopicFilter("fleet/#");
+        assertThat(activity.rates(all).values().stream().mapToDouble(rate -> rate).sum()
+                        + activity.rateOfOthers(all).orElseThrow())
+                .isCloseTo(1_000, Offset.offset(0.01));
+        assertThat(activity.rateOfOthers(new TopicFilter("fleet/+/door"))).hasValue(0);
+        assertThat(activity.rateOfOthers(new TopicFilter("office/#"))).isEmpty();
     }
 
     @Test

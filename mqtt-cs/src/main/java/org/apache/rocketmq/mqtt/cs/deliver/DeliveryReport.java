@@ -32,6 +32,14 @@ public final class DeliveryReport {
         return session.window.inflight().size();
     }
 
+    public static long sentMessages(SessionDelivery session) {
+        return session.context.output.sentMessages;
+    }
+
+    public static long sentPayloadBytes(SessionDelivery session) {
+        return session.context.output.sentPayloadBytes;
+    }
+
     public static boolean hasSharedSubscriptions(SessionDelivery session) {
         return session.shared.isActive();
     }

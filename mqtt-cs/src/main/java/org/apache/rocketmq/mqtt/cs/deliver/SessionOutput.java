@@ -51,6 +51,10 @@ final class SessionOutput {
     @Nullable
     Consumer<Delivery.Source> beforeSend;
 
+    // Totals of the connection, for operators.
+    long sentMessages;
+    long sentPayloadBytes;
+
     private long unrecordedBytes;
     private int largestSent;
     private boolean hasSentForeign;
@@ -129,6 +133,8 @@ final class SessionOutput {
             hasSentForeign = true;
             foreignSentAtNanos = loop.host.nanos();
         }
+        sentMessages++;
+        sentPayloadBytes += message.message().payload().size();
         outlet.send(message);
         receipts.sent(message);
     }

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
+import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
@@ -37,6 +38,8 @@ interface ClientView {
     ConnectedClients.Connection connection();
 
     ConnectedClients.Details details();
+
+    LocalSubscriptions.Traffic traffic();
 
     /** Null until the client publishes. */
     @Nullable

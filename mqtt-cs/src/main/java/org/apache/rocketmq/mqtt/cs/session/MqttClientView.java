@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import java.util.Collection;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
+import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
@@ -52,6 +53,17 @@ record MqttClientView(ConnectionSlot slot, Session session) implements ClientVie
                 subscription.wanted.qos(),
                 subscription.delivery == null ? -1 : subscription.delivery.backlog(),
                 subscription.wanted.options());
+    }
+
+    @Override
+    public LocalSubscriptions.Traffic traffic() {
+        PublishRate published = rate();
+        return new LocalSubscriptions.Traffic(
+                published == null ? 0 : published.totalMessages(),
+                published == null ? 0 : published.totalPayloadBytes(),
+                DeliveryReport.sentMessages(session.delivery),
+                DeliveryReport.sentPayloadBytes(session.delivery),
+                slot.firstEpoch != slot.claim().epoch());
     }
 
     @Override

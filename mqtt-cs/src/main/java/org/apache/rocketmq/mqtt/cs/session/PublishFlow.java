@@ -435,7 +435,7 @@ final class PublishFlow {
         if (rate == null) {
             rate = new PublishRate(now);
         }
-        rate.add(publish.topic().value().length() + publish.payload().size(), now);
+        rate.add(publish.topic().value().length(), publish.payload().size(), now);
     }
 
     /**

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -51,6 +52,8 @@ public final class ServiceSession {
     private final PublishRate rate;
     private int heartbeatSeconds;
     private int unacknowledged;
+    private long sentMessages;
+    private long sentPayloadBytes;
 
     /** @param ownership of an id that only this connection has */
     public ServiceSession(
@@ -139,10 +142,11 @@ public final class ServiceSession {
      * @param isConfirmed whether the client is told of success, so that QoS 0 must be stored as safely as QoS 1
      */
     public void publish(Message message, boolean isConfirmed, Runnable onStored, Consumer<Throwable> onFailure) {
-        int size = message.topic().value().length() + message.payload().size();
-        rate.add(size, loop.executor().ticker().nanoTime());
+        int topicLength = message.topic().value().length();
+        int payloadBytes = message.payload().size();
+        rate.add(topicLength, payloadBytes, loop.executor().ticker().nanoTime());
         if (rateLimiter != null) {
-            rateLimiter.published(size);
+            rateLimiter.published(topicLength + payloadBytes);
         }
         loop.throttle().published(inbound, 0);
         node.meters().published(message.qos()).increment();
@@ -163,6 +167,8 @@ public final class ServiceSession {
     /** Counts a message to the client. If it needs an answer, {@link #settled} must follow. */
     public void delivered(Message message, boolean needsAnswer) {
         publisher.followsDelivery = true;
+        sentMessages++;
+        sentPayloadBytes += message.payload().size();
         unacknowledged += needsAnswer ? 1 : 0;
         node.deliveryMeters()
                 .delivered(needsAnswer ? Qos.AT_LEAST_ONCE : Qos.AT_MOST_ONCE)
@@ -248,6 +254,12 @@ public final class ServiceSession {
         @Override
         public ConnectedClients.Details details() {
             return new ConnectedClients.Details(connection(), List.of(), List.of());
+        }
+
+        @Override
+        public LocalSubscriptions.Traffic traffic() {
+            return new LocalSubscriptions.Traffic(
+                    rate.totalMessages(), rate.totalPayloadBytes(), sentMessages, sentPayloadBytes, false);
         }
 
         @Override

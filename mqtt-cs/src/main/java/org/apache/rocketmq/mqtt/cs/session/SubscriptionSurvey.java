@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.internal.topic.TopicLevels;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
+import org.apache.rocketmq.mqtt.common.port.ConnectedClients.Subscriber;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedSubscription;
 import org.apache.rocketmq.mqtt.cs.group.GroupName;
@@ -55,17 +58,20 @@ public final class SubscriptionSurvey implements LocalSubscriptions {
 
     @Override
     public CompletionStage<Map<ClientId, Unread>> unread(Collection<ClientId> clients) {
-        List<Surveyed> sessions = clients.stream()
+        return node.survey()
+                .read(
+                        sessionsOf(clients),
+                        each -> Map.entry(
+                                each.view().person().client(), each.view().unread()))
+                .thenApply(all -> all.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+    }
+
+    private List<Surveyed> sessionsOf(Collection<ClientId> clients) {
+        return clients.stream()
                 .distinct()
                 .map(client -> SessionSurvey.of(node.registry().find(client)))
                 .filter(Objects::nonNull)
                 .toList();
-        return node.survey()
-                .read(
-                        sessions,
-                        each -> Map.entry(
-                                each.view().person().client(), each.view().unread()))
-                .thenApply(all -> all.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
     }
 
     private List<Surveyed> all() {
@@ -104,6 +110,57 @@ public final class SubscriptionSurvey implements LocalSubscriptions {
             return Stream.of(consumer.client());
         }
         return member instanceof SharedSubscription own ? Stream.of(own.client()) : Stream.empty();
+    }
+
+    /** The first pass collects only ids, because a million clients may match. */
+    @Override
+    public CompletionStage<List<Subscriber>> search(
+            Predicate<ClientId> isSearched, Predicate<TopicFilter> isWanted, int mostClients) {
+        return node.survey()
+                .read(all(), each -> {
+                    ClientView view = each.view();
+                    ClientId client = view.person().client();
+                    return isSearched.test(client) && hasAny(view, isWanted) ? client : null;
+                })
+                .thenCompose(found -> node.survey()
+                        .read(sessionsOf(first(found, mostClients)), each -> subscribers(each.view(), isWanted)))
+                .thenApply(found -> found.stream()
+                        .flatMap(List::stream)
+                        .sorted(Comparator.comparing(Subscriber::client).thenComparing(Subscriber::filter))
+                        .toList());
+    }
+
+    private static boolean hasAny(ClientView view, Predicate<TopicFilter> isWanted) {
+        for (SubscriptionState each : view.subscriptions()) {
+            if (isWanted.test(each.filter)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static Collection<ClientId> first(List<ClientId> clients, int most) {
+        TreeSet<ClientId> first = new TreeSet<>();
+        for (ClientId client : clients) {
+            if (first.add(client) && first.size() > most) {
+                first.pollLast();
+            }
+        }
+        return first;
+    }
+
+    private static List<Subscriber> subscribers(ClientView view, Predicate<TopicFilter> isWanted) {
+        return view.subscriptions().stream()
+                .filter(each -> isWanted.test(each.filter))
+                .map(each -> new Subscriber(view.person().client(), each.filter, each.wanted.qos()))
+                .toList();
+    }
+
+    @Override
+    public CompletionStage<Optional<Traffic>> traffic(ClientId client) {
+        return node.survey()
+                .read(sessionsOf(List.of(client)), each -> each.view().traffic())
+                .thenApply(found -> found.stream().findFirst());
     }
 
     /** Reads all sessions, so with many of them an answer serves later questions too. */

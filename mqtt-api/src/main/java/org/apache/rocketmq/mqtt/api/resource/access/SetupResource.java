@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource.access;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls.NoDetails;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
+import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.api.report.AccessSource.Certificate;
 import org.apache.rocketmq.mqtt.api.report.AccessSource.Listener;
@@ -23,6 +27,11 @@ public final class SetupResource {
 
     record Setup(
             String gateway, List<String> authentication, List<Listener> listeners, List<Certificate> certificates) {}
+
+    /** A listener, with what a client needs to know of its gateway. */
+    record Endpoint(String gateway, Listener listener, List<String> authentication) {}
+
+    record EndpointPage(List<Endpoint> items, List<Unreached> unreached) {}
 
     record SettingPage(String gateway, List<Setting> items) {}
 
@@ -44,7 +53,25 @@ public final class SetupResource {
     public List<Route> routes() {
         return List.of(
                 Route.get("/listeners", Role.VIEWER, request -> setup.ask(gateway(request, calls), new NoDetails())),
+                Route.get("/endpoints", Role.VIEWER, request -> endpoints(request.scope())),
                 Route.get("/settings", Role.ADMIN, request -> settings.ask(gateway(request, calls), new NoDetails())));
+    }
+
+    /** A tenant learns neither the listeners of other tenants nor the files of certificates. */
+    private CompletionStage<EndpointPage> endpoints(Scope scope) {
+        return setup.askLiving(new NoDetails())
+                .thenApply(answers -> new EndpointPage(
+                        answers.answers().stream()
+                                .sorted(Comparator.comparing(Setup::gateway))
+                                .flatMap(each -> each.listeners.stream()
+                                        .filter(listener -> admits(listener, scope))
+                                        .map(listener -> new Endpoint(each.gateway, listener, each.authentication)))
+                                .toList(),
+                        answers.unreached()));
+    }
+
+    private static boolean admits(Listener listener, Scope scope) {
+        return scope.isCluster() || listener.tenant() == null || listener.tenant().equals(scope.name());
     }
 
     /** The gateway that a request names, or this one. */

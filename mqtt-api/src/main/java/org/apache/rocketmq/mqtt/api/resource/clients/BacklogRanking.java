@@ -34,6 +34,7 @@ public record BacklogRanking(ClientDirectory directory, ClientOperations operati
     private static final int MOST_SESSIONS = 10_000;
     private static final Duration MOST_TIME = Duration.ofSeconds(5);
     private static final int SESSIONS_AT_ONCE = 50;
+    private static final int RECOUNTED_FOR_SUM = 4;
 
     /** Keeps no session, which can be large. */
     private record Absent(ClientDirectory.Entry entry, Count behind, long unseenEntries) {
@@ -50,6 +51,9 @@ public record BacklogRanking(ClientDirectory directory, ClientOperations operati
     /** @param next the id after which sessions are left out; null if none is */
     private record Range(List<Absent> clients, @Nullable String next) {}
 
+    /** @param clients how many were counted */
+    record Sum(Count messages, int clients) {}
+
     private record Present(List<Client> clients, List<Unreached> unreached) {}
 
     /** @param after null for the connected clients and the first range of absent ones; otherwise only a further range */
@@ -58,7 +62,7 @@ public record BacklogRanking(ClientDirectory directory, ClientOperations operati
         boolean hasAbsent = selection.state() != State.CONNECTED && selection.node() == null;
         Selection absent = new Selection(selection.prefix(), State.AWAY, null);
         CompletionStage<Range> range = hasAbsent
-                ? look(absent, after, new ArrayList<>(), backlog.host().nanos())
+                ? look(absent, after, MOST_SESSIONS)
                         .thenCompose(seen -> countLongest(seen, most))
                 : CompletableFuture.completedStage(new Range(List.of(), null));
         CompletionStage<Present> connected = hasConnected
@@ -101,18 +105,33 @@ public record BacklogRanking(ClientDirectory directory, ClientOperations operati
                         answers.unreached()));
     }
 
+    /** The messages that wait for the first absent clients. It is a lower bound if there are more clients. */
+    CompletionStage<Sum> sumOfAbsent(int mostSessions) {
+        return look(new Selection("", State.AWAY, null), null, mostSessions)
+                .thenCompose(seen -> countLongest(seen, RECOUNTED_FOR_SUM))
+                .thenApply(range -> new Sum(
+                        range.clients.stream()
+                                .map(Absent::behind)
+                                .reduce(range.next == null ? Count.ZERO : Count.UNKNOWN, Count::plus),
+                        range.clients.size()));
+    }
+
+    private CompletionStage<Range> look(Selection selection, @Nullable String after, int most) {
+        return look(selection, after, most, new ArrayList<>(), backlog.host().nanos());
+    }
+
     /** Takes a first look at some sessions at a time. */
     private CompletionStage<Range> look(
-            Selection selection, @Nullable String after, List<Absent> seen, long startNanos) {
+            Selection selection, @Nullable String after, int most, List<Absent> seen, long startNanos) {
         return directory
                 .list(selection, after, SESSIONS_AT_ONCE)
                 .thenCompose(page -> count(page.entries(), Effort.FIRST_LOOK).thenCompose(counted -> {
                     seen.addAll(counted);
                     boolean isOver =
-                            seen.size() >= MOST_SESSIONS || backlog.host().nanos() - startNanos >= MOST_TIME.toNanos();
+                            seen.size() >= most || backlog.host().nanos() - startNanos >= MOST_TIME.toNanos();
                     return page.next() == null || isOver
                             ? CompletableFuture.completedStage(new Range(seen, page.next()))
-                            : look(selection, page.next(), seen, startNanos);
+                            : look(selection, page.next(), most, seen, startNanos);
                 }));
     }
 

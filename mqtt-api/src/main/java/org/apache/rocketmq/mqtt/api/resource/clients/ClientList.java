@@ -94,7 +94,7 @@ public record ClientList(ClientDirectory directory, ClientOperations operations,
         return "behind".equals(sort);
     }
 
-    private static State state(String text) {
+    static State state(String text) {
         return Request.constant(State.values(), text)
                 .orElseThrow(() -> ApiException.invalid("state", text, "connected or away"));
     }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.api.resource.clients;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,11 +65,15 @@ public final class ClientOperations {
 
     public record Connections(List<Connected> connections) {}
 
-    /** @param connected null if the client is not connected to the gateway that was asked */
+    /**
+     * @param connected null if the client is not connected to the gateway that was asked
+     * @param traffic also null from a gateway of an earlier release
+     */
     record Details(
             @Nullable Connected connected,
             List<Backlog.Subscription> subscriptions,
-            List<InflightReader.InflightMessage> inflight) {}
+            List<InflightReader.InflightMessage> inflight,
+            LocalSubscriptions.@Nullable Traffic traffic) {}
 
     public record RankRequest(String prefix, int most) {}
 
@@ -177,20 +182,30 @@ public final class ClientOperations {
         ClientId client = new ClientId(request.ids().get(0));
         return clients.get().describe(client).thenCompose(found -> {
             if (found.isEmpty()) {
-                return CompletableFuture.completedStage(new Details(null, List.of(), List.of()));
+                return CompletableFuture.completedStage(new Details(null, List.of(), List.of(), null));
             }
             ConnectedClients.Details details = found.get();
             List<Delivery> shown =
                     details.inflight().stream().limit(MAX_INFLIGHT).toList();
-            return inflight.read(shown, details.sentAtMillis())
-                    .thenCombine(
-                            count(List.of(details.connection())),
+            CompletionStage<List<InflightReader.InflightMessage>> read = inflight.read(shown, details.sentAtMillis());
+            CompletionStage<Map<ClientId, BacklogCount>> counting = count(List.of(details.connection()));
+            return traffic(client).thenCompose(traffic -> read.thenCombine(
+                            counting,
                             (messages, counts) -> new Details(
                                     connected(details.connection(), counts.get(client)),
                                     details.subscriptions().stream()
                                             .map(each -> subscription(each, counts.get(client)))
                                             .toList(),
-                                    messages));
+                                    messages,
+                                    traffic.orElse(null))));
+        });
+    }
+
+    /** Empty as the counts of {@link #count} are. */
+    private CompletionStage<Optional<LocalSubscriptions.Traffic>> traffic(ClientId client) {
+        return Stages.invoke(() -> subscriptions.get().traffic(client)).exceptionally(fault -> {
+            LOG.debug("the messages of a connection are not counted", fault);
+            return Optional.empty();
         });
     }
 

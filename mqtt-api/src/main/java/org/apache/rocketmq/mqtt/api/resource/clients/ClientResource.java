@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.api.resource.clients.ClientOperations.Ids;
 import org.apache.rocketmq.mqtt.api.resource.clients.Groups.GroupView;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogCounter;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
+import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions.Traffic;
 import org.apache.rocketmq.mqtt.common.internal.topic.GroupIds;
 import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
@@ -46,6 +47,7 @@ public record ClientResource(
      * @param behindBound null if a gateway of an earlier release has estimated a part
      * @param isComplete false if more messages may wait, or its gateway does not answer
      * @param deadLetters messages that were given up for it; null if RocketMQ does not answer
+     * @param traffic of its present connection
      */
     record ClientDetails(
             Client client,
@@ -54,6 +56,7 @@ public record ClientResource(
             @Nullable String behindBound,
             boolean isComplete,
             @Nullable Long deadLetters,
+            @Nullable Traffic traffic,
             List<Unreached> unreached) {}
 
     /** What is known of a client without its groups and dead letters. */
@@ -62,6 +65,7 @@ public record ClientResource(
             List<Backlog.Subscription> subscriptions,
             Count behind,
             boolean isEstimate,
+            @Nullable Traffic traffic,
             List<Unreached> unreached) {}
 
     record InflightPage(List<InflightReader.InflightMessage> items) {}
@@ -127,6 +131,7 @@ public record ClientResource(
                 isEstimate ? null : behind.bound(),
                 !behind.isOpen() && own.unreached.isEmpty(),
                 deadLetters,
+                own.traffic,
                 own.unreached);
     }
 
@@ -181,6 +186,7 @@ public record ClientResource(
                                 .toList(),
                         lacksSession ? Count.UNKNOWN : count.messages(),
                         false,
+                        null,
                         unreached));
     }
 
@@ -210,6 +216,7 @@ public record ClientResource(
                                     connection.behind(),
                                     Objects.requireNonNullElse(connection.behindBound(), Count.EXACT)),
                             connection.behindBound() == null,
+                            details.traffic(),
                             List.of()));
                 });
     }

@@ -78,7 +78,7 @@ public record MessageList(MessageSearch search, ClientResource clients, TopicRes
     private CompletionStage<MessagePage> ofTopic(Request request) {
         TopicName topic = Request.parse("topic", request.required("topic"), TopicName::new, "a topic");
         Range range = range(request);
-        return search.ofTopic(topic, range.beforeMillis, range.most).thenApply(page -> view(page, range, true));
+        return search.ofTopic(topic, range.beforeMillis, range.most).thenApply(page -> view(page, range, true, MessageList::rocketMqTopic));
     }
 
     private CompletionStage<MessagePage> ofClient(Request request) {
@@ -196,12 +196,23 @@ public record MessageList(MessageSearch search, ClientResource clients, TopicRes
                         .toList());
     }
 
+    /** Only for a search by topic. Other ids may name the topic of a dispatch, or a parent topic that was missing. */
+    private static String rocketMqTopic(Entry entry) {
+        return entry.id().split("\\.", 2)[0];
+    }
+
     private static MessagePage view(Page page, Range range, boolean isComplete) {
+        return view(page, range, isComplete, entry -> null);
+    }
+
+    private static MessagePage view(
+            Page page, Range range, boolean isComplete, Function<Entry, @Nullable String> rocketMqTopic) {
         return new MessagePage(
                 page.entries().stream()
                         .map(entry -> new StoredMessage(
                                 entry.id(),
                                 entry.broker(),
+                                rocketMqTopic.apply(entry),
                                 Instant.ofEpochMilli(entry.storedAtMillis()),
                                 entry.message().retain(),
                                 MessageView.shortened(entry.message(), range.showsPayload)))

@@ -44,7 +44,14 @@ public record MessageResource(
     /** Brokers index a new message a little later. */
     static final Duration INDEX_LAG = Duration.ofMillis(500);
 
-    record StoredMessage(String id, String broker, Instant storedAt, boolean retain, MessageView message) {}
+    /** @param rocketMqTopic null unless a search by topic has found the message there */
+    record StoredMessage(
+            String id,
+            String broker,
+            @Nullable String rocketMqTopic,
+            Instant storedAt,
+            boolean retain,
+            MessageView message) {}
 
     record SubscriberPage(
             List<Subscriber> items, List<String> filters, boolean isComplete, List<Unreached> unreached) {}
@@ -91,6 +98,7 @@ public record MessageResource(
         return new StoredMessage(
                 id,
                 stored.broker(),
+                null,
                 Instant.ofEpochMilli(stored.storedAtMillis()),
                 stored.message().retain(),
                 MessageView.of(stored.message(), showsPayload));

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.cs.session.publish;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How much a client publishes. Keeps the sums of the present minute and of the one before, of which the part that is
+ * How much a client publishes. Keeps the totals of its connection, and the sums of the present minute and of the one before, of which the part that is
  * younger than a minute counts. Event loop only.
  */
 public final class PublishRate {
@@ -17,16 +17,28 @@ public final class PublishRate {
     private long bytes;
     private long formerMessages;
     private long formerBytes;
+    private long totalMessages;
+    private long totalPayloadBytes;
 
     /** @param now on the clock of the event loop, as in all methods */
     public PublishRate(long now) {
         periodStart = now;
     }
 
-    public void add(int size, long now) {
+    public void add(int topicLength, int payloadBytes, long now) {
         advance(now);
         messages++;
-        bytes += size;
+        bytes += topicLength + payloadBytes;
+        totalMessages++;
+        totalPayloadBytes += payloadBytes;
+    }
+
+    public long totalMessages() {
+        return totalMessages;
+    }
+
+    public long totalPayloadBytes() {
+        return totalPayloadBytes;
     }
 
     private void advance(long now) {

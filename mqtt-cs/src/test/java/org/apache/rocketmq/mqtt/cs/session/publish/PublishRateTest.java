@@ -18,7 +18,7 @@ final class PublishRateTest {
 
     private void publish(int messages, int second) {
         for (int i = 0; i < messages; i++) {
-            rate.add(10, after(second));
+            rate.add(3, 7, after(second));
         }
     }
 
