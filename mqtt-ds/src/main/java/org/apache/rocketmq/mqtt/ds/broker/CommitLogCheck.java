@@ -276,7 +276,11 @@ final class CommitLogCheck {
         long start = next.starts().get(0);
         if (reachesMark(start)) {
             broker.generationWithoutLoss = next.generation();
-            LOG.info("broker={} has a new master: log generation {} starts at {}", broker, next.generation(), start);
+            LOG.info(
+                    "broker={} was restarted or replaced: log generation {} starts at {}",
+                    broker,
+                    next.generation(),
+                    start);
         } else {
             LOG.warn(
                     "broker={} has lost part of its commit log: log generation {} starts at {} (expected: at {} or later)",

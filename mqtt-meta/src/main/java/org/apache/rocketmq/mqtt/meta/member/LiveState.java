@@ -54,13 +54,15 @@ final class LiveState {
         }
         opened.onRouteChange(routesChanged);
         state = opened;
-        opened.onFormat(this::recordFormat);
+        boolean isNew = opened.appliedIndex() < 0;
+        opened.onFormat(format -> recordFormat(format, isNew));
         routesChanged.run();
     }
 
-    private void recordFormat(int format) {
+    /** @param isNew no earlier release has used the folder, so its format is no news */
+    private void recordFormat(int format, boolean isNew) {
         try {
-            if (PartitionFile.raiseFormat(memberFolder, format)) {
+            if (PartitionFile.raiseFormat(memberFolder, format) && !isNew) {
                 LOG.info("{} has format {}: earlier releases refuse this folder", memberFolder, format);
             }
         } catch (IOException e) {

@@ -224,7 +224,7 @@ public final class MetaDuties implements Duties, AutoCloseable {
                 release();
             } else {
                 phase = Phase.HELD;
-                LOG.info("duty begins duty={}", name);
+                LOG.debug("duty begins duty={}", name);
                 begin();
             }
         }
@@ -247,7 +247,7 @@ public final class MetaDuties implements Duties, AutoCloseable {
 
         private void end() {
             phase = Phase.CHANGING;
-            LOG.info("duty ends duty={}", name);
+            LOG.debug("duty ends duty={}", name);
             CompletionStage<Void> ended = Stages.invoke(duty::end);
             CompletionStage<Void> unused = ended.whenComplete((done, fault) -> later(() -> {
                 if (fault != null) {
