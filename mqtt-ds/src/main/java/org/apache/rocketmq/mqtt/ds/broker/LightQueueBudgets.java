@@ -216,7 +216,10 @@ final class LightQueueBudgets {
 
     /** Null if the broker has no limit. */
     BrokerState.@Nullable QueueUse useAt(Broker broker) {
-        return isLimited(broker) ? new BrokerState.QueueUse(usedAt(broker) + census.shared(), budgetOf(broker)) : null;
+        if (isLimited(broker)) {
+            return new BrokerState.QueueUse(usedAt(broker) + census.shared(), budgetOf(broker));
+        }
+        return mostNames > 0 && broker.mayGetBoundary() ? new BrokerState.QueueUse(namesAt(broker), mostNames) : null;
     }
 
     /** The text has no count, so that it is the same on all gateways. */

@@ -76,6 +76,10 @@ final class LightQueueWatchTest {
 
         assertThat(problem(cluster)).contains(Cause.BOUNDARY_AHEAD);
         assertThat(cluster.wideBucketsDue(broker(cluster), 10_000)).isZero();
+        assertThat(cluster.lightQueueUse(broker(cluster))).isNotNull().satisfies(use -> {
+            assertThat(use.used()).isBetween(2_700L, 3_300L);
+            assertThat(use.budget()).isEqualTo(10_000);
+        });
     }
 
     @Test
