@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.apache.rocketmq.mqtt.embedded.SdkClients;
+import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.apache.rocketmq.mqtt.launcher.Gateway;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.e2e.SecuredRocketMq;
@@ -156,6 +158,20 @@ final class ClusterCheckTest {
                 .isEqualTo(
                         "no name server answers: " + unused + ": cannot connect to the name server; start one there, or"
                                 + " set MQTT_NAMESRV_ADDR for others; to try without any: bin/mqtt.sh start --embedded\n");
+    }
+
+    @Test
+    void doesNotAdviseToStartANameServerThatIsNotTrusted(@TempDir Path folder) throws Exception {
+        Path trust = TestAuthority.in(folder, "other").issue("gateway").trust();
+
+        CheckOutput check = CheckOutput.of(
+                "127.0.0.1:" + SharedRocketMq.get().nameServerPort(),
+                Map.of("MQTT_ROCKETMQ_TLS", "true", "MQTT_ROCKETMQ_TLS_TRUST", trust.toString()));
+
+        assertThat(check.status()).isEqualTo(4);
+        assertThat(check.text())
+                .contains("the TLS handshake failed", "check rocketmqTls")
+                .doesNotContain("start one there");
     }
 
     @Test

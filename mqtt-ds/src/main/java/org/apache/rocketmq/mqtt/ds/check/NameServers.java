@@ -6,9 +6,12 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
@@ -25,6 +28,7 @@ final class NameServers {
 
     private final Set<String> clusters = new TreeSet<>();
     private final String cluster;
+    private boolean hasTlsFailure;
 
     private NameServers(String cluster) {
         this.cluster = cluster;
@@ -37,9 +41,14 @@ final class NameServers {
                 asked.add(address, Answers.to(one::servers));
             } catch (GatewayException e) {
                 asked.silent.put(address, String.valueOf(e.getMessage()));
+                asked.hasTlsFailure |= isOfTls(e);
             }
         }
         return asked;
+    }
+
+    private static boolean isOfTls(Throwable fault) {
+        return Stream.iterate(fault, Objects::nonNull, Throwable::getCause).anyMatch(SSLException.class::isInstance);
     }
 
     /** Keeps only brokers of the configured cluster, if there is one. */
@@ -63,6 +72,10 @@ final class NameServers {
 
     /** @param setting what to change for other name servers */
     String describeProblem(String setting) {
+        if (lists.isEmpty() && hasTlsFailure) {
+            return "no name server answers: " + describeSilent()
+                    + "; check rocketmqTls and its files: see docs/operation/security.md#rocketmq";
+        }
         return lists.isEmpty()
                 ? "no name server answers: " + describeSilent() + "; start one there, or set " + setting
                         + " for others; to try without any: bin/mqtt.sh start --embedded"
