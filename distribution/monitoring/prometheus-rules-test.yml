@@ -48,6 +48,16 @@ tests:
     promql_expr_test:
       - {expr: 'count_over_time(ALERTS{alertstate="firing"}[1h])', eval_time: 1h, exp_samples: []}
 
+  - name: an election causes no alert, and the loss of the metadata does within three minutes
+    interval: 1m
+    input_series:
+      - {series: 'mqtt_meta_entry_retries_total{job="mqtt-gateway",instance="one"}', values: '0x4 3 9x14 19+10x5'}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[20m])', eval_time: 20m, exp_samples: []}
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 23m
+        exp_samples: [{labels: '{alertname="MqttMetadataAway"}', value: 1}]
+
   - name: each problem causes its alert
     interval: 1m
     input_series:

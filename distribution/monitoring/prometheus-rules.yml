@@ -354,12 +354,13 @@ groups:
   - name: mqtt-metadata
     rules:
       - alert: MqttMetadataAway
-        expr: increase(mqtt_meta_entry_retries_total[2m]) > 0
-        for: 5m
+        # Only the last two samples count, so the retries during an election cause no alert.
+        expr: irate(mqtt_meta_entry_retries_total[3m]) > 0
+        for: 2m
         labels: {severity: critical}
         annotations:
           summary: The metadata does not answer
-          description: '{{ $labels.instance }} repeated {{ $value | humanize }} changes in 2 minutes. Most members must run, and one with a new disk does not count: start them.'
+          description: '{{ $labels.instance }} has repeated changes for 2 minutes, now {{ $value | humanize }} per second. Most members must run, and one with a new disk does not count: start them.'
           help: docs/operation/operation.md#alerts
 
       - alert: MqttMemberNotReady
