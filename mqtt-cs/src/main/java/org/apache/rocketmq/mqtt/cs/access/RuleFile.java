@@ -8,6 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.file.EncodingException;
 import org.apache.rocketmq.mqtt.common.file.FileText;
@@ -22,7 +23,7 @@ record RuleFile(RuleSet rules, RuleListing listing) {
     /** @throws IllegalArgumentException with at most {@value #MAX_FAULTS} faults, each with the file and the line */
     static RuleFile read(Path file, byte[] content) {
         try {
-            return parse(file.toString(), FileText.of(content), false);
+            return parse(file.toString(), FileText.of(content), false, RuleParser::withPlainKeywords);
         } catch (EncodingException e) {
             throw new IllegalArgumentException(file + ":" + e.line() + ": " + e.reason(), e);
         }
@@ -30,6 +31,11 @@ record RuleFile(RuleSet rules, RuleListing listing) {
 
     /** @param isStrict whether a denial with {@link LiteralText} outside of quotes is a fault, not only a warning */
     static RuleFile parse(String source, String text, boolean isStrict) {
+        // Only files allow other spellings: a gateway of an earlier release denies all if it cannot read stored rules.
+        return parse(source, text, isStrict, UnaryOperator.identity());
+    }
+
+    private static RuleFile parse(String source, String text, boolean isStrict, UnaryOperator<List<String>> spelling) {
         List<Rule> rules = new ArrayList<>();
         List<Line> texts = new ArrayList<>();
         List<Line> warnings = new ArrayList<>();
@@ -38,7 +44,7 @@ record RuleFile(RuleSet rules, RuleListing listing) {
         for (int number = 1; lines.hasNext() && faults.size() < MAX_FAULTS; number++) {
             Line line = new Line(number, lines.next().strip());
             try {
-                List<String> words = LineTokenizer.of(line.text());
+                List<String> words = spelling.apply(LineTokenizer.of(line.text()));
                 if (!words.isEmpty()) {
                     Rule rule = RuleParser.parse(number, words);
                     rules.add(rule);

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.access;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Network;
@@ -35,6 +36,22 @@ final class RuleParser {
     /** @throws IllegalArgumentException with the invalid word and the expected syntax */
     static Rule parse(int number, List<String> words) {
         return new RuleParser().rule(number, words);
+    }
+
+    /** The same words with their keywords in lower case, and with {@code yes} and {@code no} for the values of a flag. */
+    static List<String> withPlainKeywords(List<String> words) {
+        List<String> plain = new ArrayList<>();
+        for (String word : words) {
+            int end = plain.size() < 2 && !word.contains("=") ? word.length() : word.indexOf('=') + 1;
+            String lower = word.toLowerCase(Locale.ROOT);
+            plain.add(
+                    switch (lower) {
+                        case "retain=yes", "retain=true" -> "retain=yes";
+                        case "retain=no", "retain=false" -> "retain=no";
+                        default -> word.substring(0, end).toLowerCase(Locale.ROOT) + word.substring(end);
+                    });
+        }
+        return plain;
     }
 
     private Rule rule(int number, List<String> words) {

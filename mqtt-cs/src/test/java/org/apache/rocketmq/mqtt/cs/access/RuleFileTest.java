@@ -36,6 +36,21 @@ final class RuleFileTest {
     }
 
     @Test
+    void keywordsOfAFileMayHaveCapitalsAndValuesKeepTheirs() {
+        String typed = "ALLOW Publish User=Ann TOPIC=Home/# retain=True";
+
+        assertThat(parse(typed).listing().rules()).containsExactly(new Line(1, typed));
+        assertThat(RuleParser.withPlainKeywords(LineTokenizer.of(typed)))
+                .containsExactly("allow", "publish", "user=Ann", "topic=Home/#", "retain=yes");
+    }
+
+    @Test
+    void storedRulesStayReadableForEarlierReleases() {
+        assertThatThrownBy(() -> RuleAuthorizer.checkStored("ALLOW both"))
+                .hasMessageEndingWith("ALLOW (expected: allow or deny)");
+    }
+
+    @Test
     void anEmptyFileHasNoRules() {
         assertThat(parse("").listing().rules()).isEmpty();
     }
@@ -54,7 +69,6 @@ final class RuleFileTest {
             delimiter = ';',
             value = {
                 "permit publish;permit (expected: allow or deny)",
-                "Allow publish;Allow (expected: allow or deny)",
                 "allow;allow (expected: followed by publish, subscribe, both, partial, replay, join, consume, purge or delete)",
                 "allow topic=a;topic=a (expected: publish, subscribe, both, partial, replay, join, consume, purge or delete)",
                 "allow all;all (expected: publish, subscribe, both, partial, replay, join, consume, purge or delete)",
@@ -67,7 +81,7 @@ final class RuleFileTest {
                 "deny purge topic=a;topic=a (expected: user=, client=, address= or queue= with purge)",
                 "allow publish qos<=3;qos<=3 (expected: 0, 1 or 2)",
                 "allow publish qos>=2 qos<=1;qos>=2 qos<=1 (expected: a QoS within both bounds)",
-                "allow publish retain=true;retain=true (expected: yes or no)",
+                "allow publish retain=maybe;retain=maybe (expected: yes or no)",
                 "allow both retain=yes;retain=yes (expected: only with publish)",
                 "allow publish user=a user=b;user=b (expected: user= once)",
                 "allow publish user=a*b;a*b (expected: a name, a beginning followed by *, or * alone)",
