@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  *     which names the client's address; other connections must not.
  * @param tenant the only one whose clients may connect here; the default tenant: all may
  * @param isQuic whether clients use QUIC instead of TCP; it needs TLS settings, and has no WebSocket and no balancers
+ * @param isOptional whether the gateway starts without this listener if its port is in use
+ * @param admitsOnlyLocalPages whether it refuses the WebSockets of web pages that are not from localhost
  */
 public record Listener(
         String name,
@@ -29,7 +31,9 @@ public record Listener(
         List<Network> balancers,
         Tenant tenant,
         boolean isQuic,
-        ProxyTrust proxyTrust) {
+        ProxyTrust proxyTrust,
+        boolean isOptional,
+        boolean admitsOnlyLocalPages) {
 
     /** Accepts WebSocket requests for every path. */
     public static final String ANY_PATH = "*";
@@ -44,7 +48,7 @@ public record Listener(
             List<Network> balancers,
             Tenant tenant,
             boolean isQuic) {
-        this(name, host, port, tls, webSocketPath, balancers, tenant, isQuic, ProxyTrust.NONE);
+        this(name, host, port, tls, webSocketPath, balancers, tenant, isQuic, ProxyTrust.NONE, false, false);
     }
 
     /** For the clients of all tenants. */
@@ -69,23 +73,88 @@ public record Listener(
     }
 
     public Listener with(TlsSettings settings) {
-        return new Listener(name, host, port, settings, webSocketPath, balancers, tenant, isQuic, proxyTrust);
+        return new Listener(
+                name,
+                host,
+                port,
+                settings,
+                webSocketPath,
+                balancers,
+                tenant,
+                isQuic,
+                proxyTrust,
+                isOptional,
+                admitsOnlyLocalPages);
     }
 
     public Listener withWebSocket(String path) {
-        return new Listener(name, host, port, tls, path, balancers, tenant, isQuic, proxyTrust);
+        return new Listener(
+                name, host, port, tls, path, balancers, tenant, isQuic, proxyTrust, isOptional, admitsOnlyLocalPages);
     }
 
     public Listener withBalancers(List<Network> networks) {
-        return new Listener(name, host, port, tls, webSocketPath, networks, tenant, isQuic, proxyTrust);
+        return new Listener(
+                name,
+                host,
+                port,
+                tls,
+                webSocketPath,
+                networks,
+                tenant,
+                isQuic,
+                proxyTrust,
+                isOptional,
+                admitsOnlyLocalPages);
     }
 
     public Listener with(ProxyTrust trust) {
-        return new Listener(name, host, port, tls, webSocketPath, balancers, tenant, isQuic, trust);
+        return new Listener(
+                name,
+                host,
+                port,
+                tls,
+                webSocketPath,
+                balancers,
+                tenant,
+                isQuic,
+                trust,
+                isOptional,
+                admitsOnlyLocalPages);
     }
 
     public Listener with(Tenant only) {
-        return new Listener(name, host, port, tls, webSocketPath, balancers, only, isQuic, proxyTrust);
+        return new Listener(
+                name,
+                host,
+                port,
+                tls,
+                webSocketPath,
+                balancers,
+                only,
+                isQuic,
+                proxyTrust,
+                isOptional,
+                admitsOnlyLocalPages);
+    }
+
+    public Listener optional() {
+        return new Listener(
+                name,
+                host,
+                port,
+                tls,
+                webSocketPath,
+                balancers,
+                tenant,
+                isQuic,
+                proxyTrust,
+                true,
+                admitsOnlyLocalPages);
+    }
+
+    public Listener forLocalPages() {
+        return new Listener(
+                name, host, port, tls, webSocketPath, balancers, tenant, isQuic, proxyTrust, isOptional, true);
     }
 
     /** {@code tcp}, {@code tls}, {@code ws}, {@code wss} or {@code quic}. */

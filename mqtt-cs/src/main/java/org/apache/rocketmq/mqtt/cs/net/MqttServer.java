@@ -149,6 +149,11 @@ public final class MqttServer implements AutoCloseable {
         listeners.forEach(each -> protocols.put(each, protocol));
     }
 
+    /** Leaves a listener closed. To be called before {@link #start}. */
+    public void omit(Listener listener) {
+        protocols.remove(listener);
+    }
+
     /**
      * Binds all listeners. Connections are accepted when it returns.
      *

@@ -91,15 +91,14 @@ public record Transport(Listener listener, @Nullable TlsContext tls, int maxPack
         } else if (listener.webSocketPath() != null) {
             Opening.begin(pipeline.channel(), Duration.ZERO);
         }
-        String path = listener.webSocketPath();
-        if (path != null) {
+        if (listener.webSocketPath() != null) {
             pipeline.addBefore(next, "http-start", FirstBytes.ofWebSocket());
             pipeline.addBefore(next, WebSocketUpgradeHandler.CODEC, WebSocketUpgradeHandler.newCodec());
             pipeline.addBefore(
                     next,
                     "upgrade",
                     new WebSocketUpgradeHandler(
-                            path, maxPacketSize, request -> admits(pipeline.channel(), request, onForwarded)));
+                            listener, maxPacketSize, request -> admits(pipeline.channel(), request, onForwarded)));
         }
     }
 

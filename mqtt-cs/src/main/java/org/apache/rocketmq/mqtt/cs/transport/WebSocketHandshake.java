@@ -123,7 +123,7 @@ final class WebSocketHandshake {
         return refusal;
     }
 
-    private static FullHttpResponse refusal(HttpResponseStatus status, String why) {
+    static FullHttpResponse refusal(HttpResponseStatus status, String why) {
         byte[] line = (why + "\n").getBytes(StandardCharsets.US_ASCII);
         FullHttpResponse refusal =
                 new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(line));

@@ -13,7 +13,10 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.websocketx.WebSocket13FrameEncoder;
 import io.netty.util.ReferenceCountUtil;
+import java.util.Objects;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 
 /**
@@ -31,7 +34,7 @@ final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter {
     /** How much larger than a packet a frame may be, since it may contain several packets. */
     private static final int EXTRA_FRAME_SIZE = 1 << 16;
 
-    private final String path;
+    private final Listener listener;
     private final int maxPacketSize;
     private final Predicate<HttpRequest> admits;
     private State state = State.REQUEST;
@@ -45,9 +48,9 @@ final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** @param admits sees the request first; if it returns false, it has closed the connection */
-    WebSocketUpgradeHandler(String path, int maxPacketSize, Predicate<HttpRequest> admits) {
+    WebSocketUpgradeHandler(Listener listener, int maxPacketSize, Predicate<HttpRequest> admits) {
         this.admits = admits;
-        this.path = path;
+        this.listener = listener;
         this.maxPacketSize = maxPacketSize;
     }
 
@@ -62,7 +65,7 @@ final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter {
             if (state == State.REQUEST && message instanceof HttpRequest request) {
                 state = State.DONE;
                 if (admits.test(request)) {
-                    answer(ctx, WebSocketHandshake.answer(request, path));
+                    answer(ctx, request);
                 }
             } else if (state == State.ACCEPTED && message instanceof LastHttpContent) {
                 state = State.DONE;
@@ -74,13 +77,20 @@ final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored")
-    private void answer(ChannelHandlerContext ctx, FullHttpResponse response) {
+    private void answer(ChannelHandlerContext ctx, HttpRequest request) {
+        String foreign = listener.admitsOnlyLocalPages() ? PageOrigin.foreignIn(request) : null;
+        FullHttpResponse response = foreign == null
+                ? WebSocketHandshake.answer(request, Objects.requireNonNull(listener.webSocketPath()))
+                : WebSocketHandshake.refusal(HttpResponseStatus.FORBIDDEN, "expected: " + PageOrigin.EXPECTED);
         HttpResponseStatus status = response.status();
         ctx.writeAndFlush(response);
         if (status.equals(HttpResponseStatus.SWITCHING_PROTOCOLS)) {
             state = State.ACCEPTED;
         } else {
-            ctx.fireUserEventTriggered(new Fault(Fault.Kind.WEBSOCKET, "request refused: " + status));
+            String why = foreign == null
+                    ? status.toString()
+                    : "a page from " + LogText.of(foreign) + " (expected: " + PageOrigin.EXPECTED + ")";
+            ctx.fireUserEventTriggered(new Fault(Fault.Kind.WEBSOCKET, "request refused: " + why));
         }
     }
 

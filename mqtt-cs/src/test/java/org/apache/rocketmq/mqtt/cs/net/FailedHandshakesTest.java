@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
@@ -73,7 +74,10 @@ final class FailedHandshakesTest {
                 true,
                 handshakeTimeout);
         Listener[] listeners = {
-            listener("tcp"), listener("tls").with(tls), listener("ws").withWebSocket("/mqtt")
+            listener("tcp"),
+            listener("tls").with(tls),
+            listener("ws").withWebSocket("/mqtt"),
+            listener("local").withWebSocket("/mqtt").forLocalPages()
         };
         ConnectSettings.Builder settings = ConnectSettings.builder().with(s -> s.connectTimeout = connectTimeout);
         server = new ServerUnderTest(settings, listeners);
@@ -134,6 +138,30 @@ final class FailedHandshakesTest {
         expect(RefusalReason.PROTOCOL_ERROR, "not HTTP: the client speaks MQTT");
         send("ws", PART_OF_HELLO);
         expect(RefusalReason.PROTOCOL_ERROR, "not HTTP: the client speaks TLS");
+    }
+
+    private String answerToPage(String listener, String... origin) throws IOException {
+        String[] headers = Stream.concat(
+                        Stream.of("Sec-WebSocket-Protocol: mqtt"),
+                        Stream.of(origin).map(each -> "Origin: " + each))
+                .toArray(String[]::new);
+        return RawWebSocket.receiveResponse(send(listener, RawWebSocket.request("/mqtt", headers)));
+    }
+
+    @Test
+    void listenerForLocalPagesNamesAnotherPage() throws IOException {
+        start(LONG, LONG);
+
+        for (String foreign : List.of(
+                "https://example.org", "http://localhost.example.org", "http://127.0.0.1.example.org:80", "null")) {
+            assertThat(answerToPage("local", foreign)).startsWith("HTTP/1.1 403 ");
+            expect(RefusalReason.PROTOCOL_ERROR, "request refused: a page from " + foreign + " (expected: ");
+        }
+        for (String local : List.of("http://localhost:3000", "https://127.0.0.1", "http://[::1]:80")) {
+            assertThat(answerToPage("local", local)).startsWith("HTTP/1.1 101 ");
+        }
+        assertThat(answerToPage("local")).as("no browser").startsWith("HTTP/1.1 101 ");
+        assertThat(answerToPage("ws", "https://example.org")).startsWith("HTTP/1.1 101 ");
     }
 
     @Test
