@@ -12,11 +12,11 @@ usage: mqtt.sh check
        mqtt.sh backup FILE | restore [--metadata-only] FILE
 
   check         checks whether the RocketMQ cluster in conf/ is ready for a gateway, and prints the commands for
-                necessary changes; exit code 0 if no change is necessary, 1 otherwise
+                necessary changes; exit code 0 if no change is necessary, 1 otherwise; while a trial runs, it checks that
   start         starts the gateway, and returns when clients can connect; with clusterNodes, it also returns when the
                 process has to wait for other nodes or RocketMQ, and prints for what
-    --embedded    also starts a RocketMQ name server and broker on 127.0.0.1, for trials; opens AMQP on port 5672
-                  if that is free and amqpPort is not set
+    --embedded    also starts a RocketMQ name server and broker on 127.0.0.1, for trials; opens WebSocket on port
+                  8888 and AMQP on 5672 if they are free; other hosts can connect only with bindAddress and a login
     --nodes 3     with --embedded: starts a cluster of three nodes on this machine, with the MQTT ports 1883 to 1885;
                   stop, restart, status and ready then apply to all of them
     --foreground  does not return, logs to the terminal, and ends with exit code 0 after SIGTERM or Ctrl-C
@@ -90,11 +90,10 @@ use_embedded() {
     if running embedded; then
         port=$(arguments_of "$PID" | sed 's/.* --namesrv-port \([0-9]*\) .*/\1/') # the variable may have changed since its start
     fi
-    export MQTT_NAME_SERVER_TIMEOUT_MS="${MQTT_NAME_SERVER_TIMEOUT_MS:-60000}"
     # The gateway connects when this file exists. Before that, another RocketMQ may listen on the port.
     MQTT_EMBEDDED_READY_FILE=$(ready_file embedded)
-    # The gateway accepts all clients if MQTT_EMBEDDED is set and no authentication is configured.
-    export MQTT_NAMESRV_ADDR="127.0.0.1:$port" MQTT_BIND_ADDRESS=127.0.0.1 MQTT_EMBEDDED=yes MQTT_EMBEDDED_READY_FILE
+    # With MQTT_EMBEDDED, the gateway takes the values of a trial: see the class Trial.
+    export MQTT_EMBEDDED=yes MQTT_EMBEDDED_NAMESRV_PORT="$port" MQTT_EMBEDDED_READY_FILE
 }
 
 # Starts the embedded RocketMQ unless it runs. STARTED is then its process id; the caller has to wait for it, and to stop it when the gateway fails or ends.
@@ -118,6 +117,7 @@ start_embedded() {
 
 if [ "${1:-}" = check ]; then
     [ $# -eq 1 ] || die "check: $2 (expected: no option; it checks the RocketMQ cluster that conf/ names)" 64
+    if running embedded; then use_embedded; fi
     # A large file of users needs more than the heap of other commands.
     run_java "$INSTALL/lib/*:$HOME_DIR/ext/*" -Xmx4g -Dlogback.configurationFile=logback-check.xml \
         org.apache.rocketmq.mqtt.launcher.check.CheckMain "$CONF" "$HOME_DIR"

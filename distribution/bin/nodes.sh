@@ -40,9 +40,9 @@ begin_node() {
     ln -s "$CONF" "$home/conf" && ln -s "$HOME_DIR/ext" "$home/ext" || exit 1
     (
         MQTT_SELF_ADDRESS=$(node_address)
-        export MQTT_SELF_ADDRESS MQTT_NODE_NAME="node-$node" MQTT_MQTT_PORT=$((${MQTT_MQTT_PORT:-1883} + node - 1)) \
+        export MQTT_EMBEDDED_NODE="$node" MQTT_SELF_ADDRESS MQTT_NODE_NAME="node-$node" MQTT_MQTT_PORT=$((${MQTT_MQTT_PORT:-1883} + node - 1)) \
             MQTT_EXPORTER_PORT=$((${MQTT_EXPORTER_PORT:-9090} + node - 1)) MQTT_CS_RPC_PORT=$((${MQTT_CS_RPC_PORT:-7001} + node - 1))
-        [ "$node" -eq 1 ] || export MQTT_AMQP_PORT=off
+        [ "$node" -eq 1 ] || export MQTT_AMQP_PORT=off MQTT_MQTT_WS_PORT=off
         at_node start
     ) >"$home/logs/start.out" 2>&1 &
     starts="$starts $!"
@@ -99,6 +99,7 @@ start_nodes() {
     done
     deadline=$(($(now) + ${MQTT_START_TIMEOUT:-60}))
     each_node "$NODES" await_node
+    grep -E '^(console|websocket|WARN|ERROR) ' "$TRIAL_NODES/1/run/gateway.ready"
     ln -sf "$TRIAL_NODES/1/run/gateway.ready" "$(ready_file gateway)" # for bin/mqttctl
 }
 

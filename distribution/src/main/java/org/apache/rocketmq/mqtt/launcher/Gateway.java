@@ -107,9 +107,11 @@ public final class Gateway implements Launch.Part {
             settings.fronts()
                     .ifPresent(link -> state.servesFronts(Listening.text(
                             Listening.acceptFronts(server, link, settings.listen(), gateway.watchReadiness()))));
+            state.opened(server.addresses().keySet());
             state.serve(
                     gateway.urls(settings.connect().listeners()),
                     gateway.urls(settings.amqp().listeners()));
+            LOG.info(gateway.consoleAccess());
             return gateway;
         } catch (RuntimeException e) {
             context.close();
@@ -184,7 +186,11 @@ public final class Gateway implements Launch.Part {
     public String summary() {
         GatewayState state = context.getBean(GatewayState.class);
         StorageHealth storage = context.getBean(Storage.class).health();
-        return "mqtt " + state.mqttText() + ", admin "
+        // Scripts read this line, so the WebSocket that a trial adds has its own.
+        List<String> mqtt = urls(settings.connect().listeners().stream()
+                .filter(listener -> !listener.isOptional())
+                .toList());
+        return "mqtt " + (mqtt.isEmpty() ? state.mqttText() : String.join(" ", mqtt)) + ", admin "
                 + settings.admin().scheme() + "://" + Listening.text(adminAddress()) + ", " + storage.kind() + " "
                 + storage.name()
                 + (state.amqpUrls().isEmpty() ? "" : ", amqp " + String.join(" ", state.amqpUrls()))
@@ -193,7 +199,13 @@ public final class Gateway implements Launch.Part {
 
     @Override
     public List<String> details() {
-        List<String> lines = new ArrayList<>(List.of("version " + Version.text(), apiAccess()));
+        List<String> lines = new ArrayList<>(List.of("version " + Version.text(), apiAccess(), consoleAccess()));
+        for (Listener each : settings.connect().listeners()) {
+            if (each.isOptional()) {
+                String pages = each.admitsOnlyLocalPages() ? ", for pages from http://localhost" : "";
+                urls(List.of(each)).forEach(url -> lines.add("websocket " + url + pages));
+            }
+        }
         if (node != null) {
             lines.add(node.role());
         }
@@ -209,21 +221,31 @@ public final class Gateway implements Launch.Part {
                 context.getBean(Ports.class).sessions(),
                 settings.connect().restarts().willDelay()));
         all.addAll(Listening.warnings(
-                settings.amqp(), context.getBean(MqttServer.class).addresses().keySet()));
+                settings.listeners(),
+                context.getBean(MqttServer.class).addresses().keySet()));
         return all;
     }
 
     /** For {@code bin/mqttctl}, which reads this line. The last value may contain blanks. */
     private String apiAccess() {
-        InetSocketAddress address = adminAddress();
-        String host =
-                address.getAddress().isAnyLocalAddress() ? "127.0.0.1:" + address.getPort() : Listening.text(address);
-        return "api " + settings.admin().scheme() + "://" + host + " token "
+        return "api " + adminUrl() + " token "
                 + context.getBean(LocalToken.class).file()
                 + settings.admin()
                         .tls()
                         .map(files -> " certificate " + files.certificate())
                         .orElse("");
+    }
+
+    private String consoleAccess() {
+        return "console " + adminUrl() + "/console/, sign in with the token in "
+                + context.getBean(LocalToken.class).file();
+    }
+
+    private String adminUrl() {
+        InetSocketAddress address = adminAddress();
+        String host =
+                address.getAddress().isAnyLocalAddress() ? "127.0.0.1:" + address.getPort() : Listening.text(address);
+        return settings.admin().scheme() + "://" + host;
     }
 
     private static List<String> allWarnings(Settings settings) {

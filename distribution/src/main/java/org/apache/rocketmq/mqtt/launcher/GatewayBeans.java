@@ -718,7 +718,7 @@ class GatewayBeans {
                 metadata.clients(),
                 deviceFeatures.ports().tenants(),
                 ports);
-        server.serve(Listening.forAmqp(settings.amqp()), protocol);
+        server.serve(settings.amqp().listeners(), protocol);
         server.serveQueues(protocol.forQueues(), deviceFeatures.backlogCounter());
         Listening.start(server, settings);
         server.keepQueues(metadata.clients());

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +15,6 @@ import java.util.Set;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.Listener;
-import org.apache.rocketmq.mqtt.launcher.config.AmqpChoice;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.process.Listening;
 import org.apache.rocketmq.mqtt.launcher.process.StartException;
@@ -83,26 +81,30 @@ final class PortInUseTest {
     }
 
     @Test
-    void trialGoesWithoutAmqpAndSaysSo() {
-        AmqpChoice amqp = optional(taken.getLocalPort());
+    void trialGoesWithoutAnOptionalListenerAndSaysSo() {
+        int port = taken.getLocalPort();
+        Listener needed = Listener.tcp("mqtt", "127.0.0.1", port);
+        List<Listener> listeners =
+                List.of(needed, optional("mqtt-ws", port).withWebSocket("/"), optional("amqp", port));
 
-        assertThat(Listening.forAmqp(amqp)).isEmpty();
-        assertThat(Listening.warnings(amqp, Set.of("mqtt")))
-                .singleElement()
-                .asString()
-                .contains("port " + taken.getLocalPort() + " is in use", "MQTT_AMQP_PORT");
+        assertThat(Listening.toOpen(listeners)).containsExactly(needed);
+        assertThat(Listening.warnings(listeners, Set.of("mqtt")))
+                .allMatch(line -> line.contains("port " + port + " is in use"))
+                .satisfiesExactly(
+                        line -> assertThat(line).startsWith("WebSocket is off").contains("MQTT_MQTT_WS_PORT"),
+                        line -> assertThat(line).startsWith("AMQP is off").contains("MQTT_AMQP_PORT"));
     }
 
     @Test
-    void trialHasAmqpOnAFreePort() {
-        AmqpChoice amqp = optional(0);
+    void trialHasAnOptionalListenerOnAFreePort() {
+        List<Listener> listeners = List.of(optional("amqp", 0));
 
-        assertThat(Listening.forAmqp(amqp)).isEqualTo(amqp.listeners());
-        assertThat(Listening.warnings(amqp, Set.of("mqtt", "amqp"))).isEmpty();
+        assertThat(Listening.toOpen(listeners)).isEqualTo(listeners);
+        assertThat(Listening.warnings(listeners, Set.of("mqtt", "amqp"))).isEmpty();
     }
 
-    private static AmqpChoice optional(int port) {
-        return new AmqpChoice(List.of(Listener.tcp("amqp", "127.0.0.1", port)), true, 1, Duration.ofMinutes(1));
+    private static Listener optional(String name, int port) {
+        return Listener.tcp(name, "127.0.0.1", port).optional();
     }
 
     /** The settings without which the gateway does not use the port. */

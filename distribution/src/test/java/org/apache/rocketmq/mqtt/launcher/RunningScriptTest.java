@@ -93,10 +93,13 @@ final class RunningScriptTest {
     @Test
     void startPrintsAddressesAndWarnings() {
         assertThat(started.output())
-                .contains("ready: mqtt tcp://127.0.0.1:", "WARN maxConn: 100000000, but this process may open ");
+                .contains("ready: mqtt tcp://127.0.0.1:", "WARN maxConn: 100000000, but this process may open ")
+                .containsPattern("\nconsole http://127.0.0.1:\\d+/console/, sign in with the token in .*admin-token\n")
+                .doesNotContain("\napi ");
         assertThat(installed.home().resolve("logs/gateway.log"))
                 .content()
-                .isNotEmpty()
+                .contains("/console/")
+                .doesNotContain("duty begins", "earlier releases")
                 .doesNotContain("warm-up", "memory@"); // the broker of the warm-up
     }
 

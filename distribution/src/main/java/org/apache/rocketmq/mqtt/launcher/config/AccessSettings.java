@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.cs.auth.FileAuthenticator;
 import org.apache.rocketmq.mqtt.cs.auth.HttpAuthSettings;
 import org.apache.rocketmq.mqtt.cs.auth.JwtSettings;
@@ -99,11 +100,17 @@ public record AccessSettings(List<Method> methods) {
     }
 
     private static Method hmac(Validation checked) {
+        int before = checked.faults();
         for (Key<String> key : List.of(AuthKeys.USERNAME, AuthKeys.SECRET_KEY)) {
             if (checked.find(key).isEmpty()
                     && checked.find(ClusterKeys.EXTENSION).isEmpty()) {
                 checked.missing(key, "a value, because auth=hmac; auth=anonymous accepts all clients");
             }
+        }
+        if (checked.faults() > before
+                && Stream.of(AuthKeys.AUTH, AuthKeys.USERNAME, AuthKeys.SECRET_KEY)
+                        .noneMatch(checked::isSet)) {
+            checked.fault("to try the gateway without settings, with its own RocketMQ: bin/mqtt.sh start --embedded");
         }
         return new Hmac(checked.get(AuthKeys.USERNAME), checked.get(AuthKeys.SECRET_KEY));
     }

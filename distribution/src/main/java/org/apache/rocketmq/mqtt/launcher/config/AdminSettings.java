@@ -39,7 +39,7 @@ public record AdminSettings(InetSocketAddress address, String token, Optional<Tl
                 new InetSocketAddress(checked.get(host), checked.get(port)),
                 checked.get(AdminKeys.TOKEN),
                 ClusterTls.ofAdmin(checked),
-                SignInKeys.read(checked));
+                SignInChoice.read(checked));
         boolean isLocal =
                 checked.address(host).map(InetAddress::isLoopbackAddress).orElse(true);
         if (!isLocal && settings.token.isEmpty() && !checked.get(AdminKeys.OPEN)) {
@@ -58,7 +58,7 @@ public record AdminSettings(InetSocketAddress address, String token, Optional<Tl
 
     /** The certificate that a process with this configuration uses for HTTPS; empty: it uses plain HTTP. */
     public static Optional<Path> certificate(Path directory, Path home, Map<String, String> environment) {
-        Configuration values = ConfigurationReader.read(directory, environment);
+        Configuration values = ConfigurationReader.read(directory, home, environment);
         return values.find(AdminKeys.TLS_CERTIFICATE)
                 .filter(set -> values.get(AdminKeys.TLS))
                 .map(home::resolve);

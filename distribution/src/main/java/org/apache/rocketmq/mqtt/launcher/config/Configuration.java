@@ -5,20 +5,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The values of all keys. Each value has the correct syntax; a key that is not set has its default.
  *
  * @param texts values of the keys that are set
- * @param fromEnvironment keys with a value from the environment, which overrides the files
+ * @param origins of these values, except of those that follow from another key
  * @param secretFiles files that set a secret, even if the environment overrides it
  * @param warnings lines for the log, including the doubts
  * @param doubts about values that may contain characters by mistake: a possible cause of a fault
  */
 record Configuration(
         Map<Key<?>, String> texts,
-        Set<Key<?>> fromEnvironment,
+        Map<Key<?>, Origin> origins,
         List<Path> secretFiles,
         List<String> warnings,
         List<String> doubts) {
@@ -27,6 +26,10 @@ record Configuration(
         return key.syntax()
                 .parse(texts.getOrDefault(key, key.fallback()))
                 .orElseThrow(() -> new IllegalStateException("unchecked value of " + key.name()));
+    }
+
+    Origin origin(Key<?> key) {
+        return origins.getOrDefault(key, Origin.of(Origin.Kind.DEFAULT));
     }
 
     /** Whether the key is set, even to its default. */

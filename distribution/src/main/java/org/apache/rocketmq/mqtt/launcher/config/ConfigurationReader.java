@@ -6,39 +6,31 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.file.EncodingException;
 
 /** Reads the configuration files and the environment. It collects all faults, so that one start reports all. */
 public final class ConfigurationReader {
 
-    /** The script sets this variable for a gateway with an embedded RocketMQ. */
-    static final String EMBEDDED = "MQTT_EMBEDDED";
-
-    /** The file that the embedded RocketMQ writes when it is ready. The script sets this variable too. */
-    static final String EMBEDDED_READY_FILE = "MQTT_EMBEDDED_READY_FILE";
-
-    /** Stands for the name of the file if a value comes from a variable. */
-    static final String ENVIRONMENT = "environment";
-
-    static final Set<String> SCRIPT_VARIABLES = Set.of(
-            "MQTT_HOME",
-            "MQTT_JAVA_OPTS",
-            "MQTT_META_JAVA_OPTS",
-            "MQTT_FRONT_JAVA_OPTS",
-            "MQTT_START_TIMEOUT",
-            EMBEDDED,
-            EMBEDDED_READY_FILE,
-            "MQTT_STOP_TIMEOUT",
-            "MQTT_EMBEDDED_JAVA_OPTS",
-            "MQTT_EMBEDDED_NAMESRV_PORT",
-            "MQTT_EMBEDDED_BROKER_PORT");
+    static final Set<String> SCRIPT_VARIABLES = Stream.concat(
+                    Trial.VARIABLES.stream(),
+                    Stream.of(
+                            "MQTT_HOME",
+                            "MQTT_JAVA_OPTS",
+                            "MQTT_META_JAVA_OPTS",
+                            "MQTT_FRONT_JAVA_OPTS",
+                            "MQTT_START_TIMEOUT",
+                            "MQTT_STOP_TIMEOUT",
+                            "MQTT_EMBEDDED_JAVA_OPTS",
+                            "MQTT_EMBEDDED_BROKER_PORT"))
+            .collect(Collectors.toUnmodifiableSet());
 
     /**
      * Kubernetes sets such variables in each container for the services of the namespace. For example, the service
@@ -62,29 +54,45 @@ public final class ConfigurationReader {
             ListenerKeys.TLS_CRL,
             ListenerKeys.PROXY_FROM);
 
+    private final Path directory;
+    private final Path home;
     private final List<String> faults = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<String> doubts = new ArrayList<>();
     private final Map<Key<?>, String> texts = new HashMap<>();
-    private final Set<Key<?>> fromEnvironment = new HashSet<>();
+    private final Map<Key<?>, Origin> origins = new HashMap<>();
     private final List<Path> secretFiles = new ArrayList<>();
 
     private boolean hasPredecessorKeys;
 
-    private ConfigurationReader() {}
+    private ConfigurationReader(Path directory, Path home) {
+        this.directory = directory;
+        this.home = home;
+    }
 
-    /** The environment overrides the files, which may be missing. @throws ConfigurationException with all faults */
+    /** For a caller that uses no paths of the configuration. */
     static Configuration read(Path directory, Map<String, String> environment) {
-        ConfigurationReader reader = new ConfigurationReader();
+        return read(directory, directory, environment);
+    }
+
+    /**
+     * The environment overrides the files, which may be missing.
+     *
+     * @param home base of relative paths
+     * @throws ConfigurationException with all faults
+     */
+    static Configuration read(Path directory, Path home, Map<String, String> environment) {
+        ConfigurationReader reader = new ConfigurationReader(directory, home);
         for (ConfigFile file : ConfigFile.values()) {
             reader.readFile(file, directory.resolve(file.fileName()));
         }
+        Map<Key<?>, Origin> inFiles = Map.copyOf(reader.origins);
         reader.readEnvironment(environment);
         if (reader.texts.containsKey(AclKeys.OPEN_TOPICS)) {
             reader.texts.putIfAbsent(AclKeys.OTHER_TOPICS, "closed"); // otherwise the list would protect nothing
         }
-        if (!environment.getOrDefault(EMBEDDED, "").isEmpty()) {
-            reader.setDefaultsForTrials();
+        if (Trial.isOn(environment)) {
+            reader.warnings.addAll(new Trial(directory, reader.texts, reader.origins).apply(environment, inFiles));
         }
         if (reader.hasPredecessorKeys && !reader.texts.containsKey(ListenerKeys.MQTT_WS_PORT)) {
             reader.warnings.add("mqttWsPort: off; these files are from rocketmq-mqtt, which always listens for "
@@ -95,8 +103,7 @@ public final class ConfigurationReader {
             throw new ConfigurationException(reader.faults);
         }
         reader.warnings.addAll(reader.doubts);
-        return new Configuration(
-                reader.texts, reader.fromEnvironment, reader.secretFiles, reader.warnings, reader.doubts);
+        return new Configuration(reader.texts, reader.origins, reader.secretFiles, reader.warnings, reader.doubts);
     }
 
     private void readFile(ConfigFile file, Path path) {
@@ -122,8 +129,8 @@ public final class ConfigurationReader {
             if (earlier == null) {
                 accept(file, path, entry);
             } else {
-                faults.add(path + ": " + entry.name() + ": given twice, in lines " + earlier + " and " + entry.line()
-                        + " (expected: once)");
+                faults.add(path + ":" + entry.line() + ": " + entry.name() + ": given twice, in lines " + earlier
+                        + " and " + entry.line() + " (expected: once)");
             }
         }
     }
@@ -131,20 +138,21 @@ public final class ConfigurationReader {
     private void accept(ConfigFile file, Path path, PropertyText.Entry entry) {
         String name = entry.name();
         String value = Blanks.strip(entry.value());
+        String where = path + ":" + entry.line() + ": " + name;
         Optional<Key<?>> key = Keys.find(name);
         if (key.isEmpty()) {
-            faults.add(path + ": " + name + ": unknown key" + suggestion(name));
+            faults.add(where + ": unknown key" + suggestion(name, file));
         } else if (key.get().file() != file && key.get().hasEffect()) {
-            faults.add(path + ": " + name + ": belongs in " + key.get().file().fileName());
+            faults.add(where + ": belongs in " + key.get().file().fileName());
         } else {
             if (key.get().support() == Key.Support.SECRET && !Spelling.isEmpty(value) && !secretFiles.contains(path)) {
                 secretFiles.add(path);
             }
             if (Spelling.isEmpty(value) && PROTECTIONS.contains(key.get())) {
-                warnings.add(path + ": " + name + ": empty, so it has no effect: "
-                        + key.get().description());
+                warnings.add(
+                        where + ": empty, so it has no effect: " + key.get().description());
             }
-            accept(key.get(), path.toString(), name, value, Blanks.strip(entry.typed()));
+            accept(key.get(), new Origin(Origin.Kind.FILE, entry.line()), where, value, Blanks.strip(entry.typed()));
         }
     }
 
@@ -160,33 +168,20 @@ public final class ConfigurationReader {
                 return; // an empty variable, such as from ${ACL_FILE:-} in a compose file, is not set
             }
             if (key != null) {
-                fromEnvironment.add(key);
-                accept(key, ENVIRONMENT, variable, value, value);
+                accept(key, Origin.of(Origin.Kind.ENVIRONMENT), Origin.ENVIRONMENT + ": " + variable, value, value);
             } else if (variable.startsWith("MQTT_") && !SCRIPT_VARIABLES.contains(variable)) {
                 // Another program may use the variable, so it is not a fault.
-                String near = Nearest.to(variable, byVariable.keySet())
-                        .map(name -> " (did you mean " + name + "?)")
+                String near = Suggestions.key(variable.substring("MQTT_".length()))
+                        .map(meant -> " (did you mean " + meant.environmentName() + "?)")
                         .orElse("");
-                warnings.add(ENVIRONMENT + ": " + variable + ": no such key, ignored" + near);
+                warnings.add(Origin.ENVIRONMENT + ": " + variable + ": no such key, ignored" + near);
             }
         });
     }
 
-    /** An embedded RocketMQ is for trials. */
-    private void setDefaultsForTrials() {
-
-        if (!"closed".equalsIgnoreCase(texts.get(AclKeys.OTHER_TOPICS))) {
-            texts.putIfAbsent(AclKeys.OPEN_TOPICS, "*"); // it has no other applications
-        }
-        if (List.of(AuthKeys.AUTH, AuthKeys.USERNAME, AuthKeys.SECRET_KEY).stream()
-                .noneMatch(texts::containsKey)) {
-            texts.put(AuthKeys.AUTH, AuthKeys.ANONYMOUS);
-        }
-    }
-
     /** @param typed the value before its escapes are replaced */
-    private void accept(Key<?> key, String where, String name, String value, String typed) {
-        boolean isAsTyped = key.syntax().parse(value).isPresent();
+    private void accept(Key<?> key, Origin origin, String where, String value, String typed) {
+        boolean isAsTyped = key.syntax().parse(value).isPresent() && !isDecoratedPath(key, origin, value, typed);
         String meant = isAsTyped ? value : Spelling.plain(value);
         hasPredecessorKeys |= PredecessorKeys.ALL.contains(key)
                 && !key.equals(PredecessorKeys.QUEUE_KEEP_SECONDS)
@@ -195,22 +190,43 @@ public final class ConfigurationReader {
         boolean isUsable = isAsTyped || key.syntax().parse(meant).isPresent();
         if (key.support() == Key.Support.UNSUPPORTED) {
             if (!isUsable) {
-                faults.add(where + ": " + name + ": " + value + " (expected: not set): " + key.description());
+                faults.add(where + ": " + value + " (expected: not set): " + key.description());
             }
         } else if (key.support() == Key.Support.IGNORED) {
-            warnings.add(where + ": " + name + ": has no effect: " + key.description());
+            warnings.add(where + ": has no effect: " + key.description());
         } else if (Spelling.isEmpty(meant) && key.syntax().parse("").isEmpty()) {
-            warnings.add(where + ": " + name + ": empty, so the default applies: " + key.fallback());
+            warnings.add(where + ": empty, so the default applies: " + key.fallback());
         } else if (!isUsable) {
-            String shown = key.support() == Key.Support.SECRET ? "(secret)" : value;
-            faults.add(where + ": " + name + ": " + shown + " (expected: "
-                    + key.syntax().expectation() + ")");
+            faults.add(where + ": " + describeRefusal(key, value));
         } else if (!Spelling.isEmpty(meant)) { // an empty value is the default
-            texts.put(key, meant);
+            texts.put(key, key.syntax().plain().apply(meant));
+            origins.put(key, origin);
             if (isAsTyped) {
-                Spelling.doubts(typed).forEach(doubt -> doubts.add(where + ": " + name + ": " + doubt));
+                Spelling.doubts(typed).forEach(doubt -> doubts.add(where + ": " + doubt));
             }
         }
+    }
+
+    /**
+     * Whether a path has quotes or a comment that are not part of it. Earlier releases took them literally, so a folder
+     * with such a name may hold the data of this gateway.
+     */
+    private boolean isDecoratedPath(Key<?> key, Origin origin, String value, String typed) {
+        // A variable has no comments, and no way to escape a #.
+        boolean isDecorated = origin.isVariable() ? Spelling.isQuoted(typed) : Spelling.isDecorated(typed);
+        return key.syntax().isForPaths() && isDecorated && !Files.exists(home.resolve(value));
+    }
+
+    private static String describeRefusal(Key<?> key, String value) {
+        String expected = " (expected: " + key.syntax().expectation() + ")";
+        if (key.support() == Key.Support.SECRET) {
+            return "(secret)" + expected;
+        }
+        return value
+                + expected
+                + Suggestions.value(key, Spelling.plain(value))
+                        .map(word -> " (did you mean " + word + "?)")
+                        .orElse("");
     }
 
     /** Reads the properties file of a plug-in. @throws ConfigurationException with all faults */
@@ -229,10 +245,10 @@ public final class ConfigurationReader {
         }
     }
 
-    private static String suggestion(String name) {
-        List<String> names = Keys.ALL.stream().map(Key::name).toList();
-        return Nearest.to(name, names)
-                .map(near -> " (did you mean " + near + "?)")
+    private static String suggestion(String name, ConfigFile file) {
+        return Suggestions.key(name)
+                .map(near -> " (did you mean " + near.name()
+                        + (near.file() == file ? "" : ", in " + near.file().fileName()) + "?)")
                 .orElse(" (expected: a key of docs/reference/configuration.md)");
     }
 }

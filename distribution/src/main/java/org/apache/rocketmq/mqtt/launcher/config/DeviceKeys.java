@@ -31,7 +31,7 @@ final class DeviceKeys {
             .describe(
                     "Old messages that all replays of this gateway read from the brokers, whether they match or not.");
 
-    static final Key<Integer> REPLAY_SHARE = DEVICES.key("replaySharePercent", "25", Syntax.number(1, 100))
+    static final Key<Integer> REPLAY_SHARE = DEVICES.key("replaySharePercent", "25", Syntax.number(1, 100, "%"))
             .describe("Part of the time in which replays read old messages while this gateway has live messages.");
 
     static final Key<Integer> MAX_DELAYED = DEVICES.key("maxDelayedMessages", "1000000", Syntax.number(0, 100_000_000))

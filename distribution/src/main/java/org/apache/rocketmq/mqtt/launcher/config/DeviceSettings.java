@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.launcher.config;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
@@ -22,7 +21,7 @@ public record DeviceSettings(
         BacklogLimits backlogs) {
     /** For the settings that a plug-in of an earlier release creates. */
     static DeviceSettings defaults() {
-        Configuration nothingSet = new Configuration(Map.of(), Set.of(), List.of(), List.of(), List.of());
+        Configuration nothingSet = new Configuration(Map.of(), Map.of(), List.of(), List.of(), List.of());
         return of(AutoSubscriptions.NONE, BacklogLimits.NONE, nothingSet);
     }
 

@@ -21,7 +21,7 @@ public record EffectiveSettings(List<Entry> entries, List<CertificateFile> certi
     /** Receivers of webhooks often have their secret in the path or the query. */
     private static final Pattern URL = Pattern.compile("(?i)(https?://)(?:[^/?#]*@)?([^/?#]*)(.*)");
 
-    /** @param source default, environment, or the name of the file */
+    /** @param source default, environment, the name of the file, or the option of a trial that sets the value */
     public record Entry(String key, String value, String source, String description) {}
 
     /** @param hasAuthorities false: the certificate of this process, with its chain */
@@ -51,9 +51,7 @@ public record EffectiveSettings(List<Entry> entries, List<CertificateFile> certi
 
     private static Entry entry(Key<?> key, Configuration values) {
         String text = values.texts().getOrDefault(key, key.fallback());
-        String source = values.fromEnvironment().contains(key)
-                ? "environment"
-                : values.isSet(key) ? key.file().fileName() : "default";
+        String source = values.origin(key).source(key);
         boolean isSecret = key.support() == Key.Support.SECRET && !text.isEmpty();
         return new Entry(key.name(), isSecret ? HIDDEN : withoutPath(text), source, key.description());
     }

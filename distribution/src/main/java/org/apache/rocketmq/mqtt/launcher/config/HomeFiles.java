@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.launcher.config;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -16,17 +15,12 @@ import java.util.TreeMap;
  */
 public record HomeFiles(Path metaDirectory, Path nodeDirectory, SortedMap<String, Path> files, boolean isOfNodes) {
 
-    private static final List<String> PATHS =
-            List.of(Syntax.path().expectation(), Syntax.pathOrNone().expectation());
-
     /** @throws ConfigurationException with all values that are not allowed */
     public static HomeFiles load(Path directory, Path home, Map<String, String> environment) {
-        Configuration values = ConfigurationReader.read(directory, environment);
+        Configuration values = ConfigurationReader.read(directory, home, environment);
         SortedMap<String, Path> files = new TreeMap<>();
         for (Key<?> key : Keys.ALL) {
-            if (PATHS.contains(key.syntax().expectation())
-                    && values.get(key) instanceof String path
-                    && !path.isEmpty()) {
+            if (key.syntax().isForPaths() && values.get(key) instanceof String path && !path.isEmpty()) {
                 files.put(key.name(), home.resolve(path).toAbsolutePath().normalize());
             }
         }

@@ -19,14 +19,16 @@ final class ListenerKeys {
             PORTS.key("mqttPort", "1883", Syntax.portOrOff()).describe("Port for MQTT over TCP; 0: any free port.");
     static final Key<OptionalInt> MQTT_TLS_PORT =
             PORTS.key("mqttTlsPort", "off", Syntax.portOrOff()).describe("Port for MQTT over TLS, usually 8883.");
-    static final Key<OptionalInt> MQTT_WS_PORT =
-            PORTS.key("mqttWsPort", "off", Syntax.portOrOff()).describe("Port for MQTT over WebSocket, usually 8888.");
+    static final Key<OptionalInt> MQTT_WS_PORT = PORTS.key("mqttWsPort", "off", Syntax.portOrOff())
+            .describe(
+                    "Port for MQTT over WebSocket, usually 8888; if it is not set, `--embedded` opens 8888 if that is free.");
     static final Key<OptionalInt> MQTT_WSS_PORT = PORTS.key("mqttWssPort", "off", Syntax.portOrOff())
             .describe("Port for MQTT over WebSocket and TLS, usually 8443.");
     static final Key<OptionalInt> MQTT_QUIC_PORT = PORTS.key("mqttQuicPort", "off", Syntax.portOrOff())
             .describe("UDP port for MQTT over QUIC, usually 14567.");
     static final Key<String> BIND_ADDRESS = PORTS.key("bindAddress", "0.0.0.0", Syntax.host())
-            .describe("Address on which these ports listen; `127.0.0.1`: only for this host.");
+            .describe(
+                    "Address on which these ports listen; `127.0.0.1`: only for this host. With `--embedded`, that is the default, and another address needs a login.");
     static final Key<String> WEB_SOCKET_PATH = PORTS.key("webSocketPath", Listener.ANY_PATH, Syntax.webSocketPath())
             .describe("Path of the URL for WebSocket connections; `*`: any path.");
     static final Key<List<Network>> PROXY_FROM = PORTS.key("proxyFrom", "", Syntax.networks())

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.config;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -35,6 +36,7 @@ final class ListenerSettings {
             new TreeSet<>(Set.of("client", "cert", "key", "ca", "crl", "proxy", "certname", "forwarded", "tenant"));
     private static final int HIGHEST_PORT = 65_535;
     private static final int AMQP_PORT_OF_TRIALS = 5_672;
+    private static final int WEB_SOCKET_PORT_OF_TRIALS = 8_888;
 
     /** A listener with a key for its port. All others are in {@code listeners}. */
     private record Usual(String name, String scheme, Key<OptionalInt> port) {}
@@ -89,29 +91,77 @@ final class ListenerSettings {
         return listeners.stream().filter(each -> !amqp.contains(each)).toList();
     }
 
-    /** @param isTrial with an embedded RocketMQ, where AMQP is on unless the configuration decides */
-    AmqpChoice amqp(boolean isTrial) {
-        Listener ofTrial = Listener.tcp("amqp", "127.0.0.1", AMQP_PORT_OF_TRIALS)
-                .withBalancers(checked.get(ListenerKeys.PROXY_FROM));
-        boolean isOptional = isTrial
-                && amqp.isEmpty()
-                && !checked.isSet(AmqpKeys.PORT)
-                && listeners.stream().anyMatch(each -> each.tls() == null) // not a way around TLS
-                && listeners.stream()
-                        .noneMatch(each ->
-                                each.port() == ofTrial.port() || each.name().equals(ofTrial.name()));
+    AmqpChoice amqp() {
         return new AmqpChoice(
-                isOptional ? List.of(ofTrial) : amqp,
-                isOptional,
+                amqp,
+                amqp.stream().anyMatch(Listener::isOptional),
                 checked.get(AmqpKeys.MAX_QUEUES),
                 checked.get(AmqpKeys.CONSUMER_TIMEOUT));
+    }
+
+    /** A trial serves AMQP and browsers, unless the configuration decides. Neither may be a way around TLS. */
+    void addThoseOfTrial() {
+        List<Network> balancers = checked.get(ListenerKeys.PROXY_FROM);
+        Listener forServices = Listener.tcp("amqp", Trial.LOOPBACK, AMQP_PORT_OF_TRIALS)
+                .withBalancers(balancers)
+                .optional();
+        if (amqp.isEmpty()
+                && !checked.isSet(AmqpKeys.PORT)
+                && listeners.stream().anyMatch(each -> each.tls() == null)
+                && hasRoomFor(forServices)) {
+            listeners.add(forServices);
+            amqp.add(forServices);
+        }
+        Listener forBrowsers = Listener.tcp(
+                        "mqtt-ws", checked.get(ListenerKeys.BIND_ADDRESS), WEB_SOCKET_PORT_OF_TRIALS)
+                .withWebSocket(checked.get(ListenerKeys.WEB_SOCKET_PATH))
+                .withBalancers(balancers)
+                .with(new ProxyTrust(checked.get(ListenerKeys.FORWARDED_FROM), false))
+                .optional();
+        if (checked.get(ListenerKeys.MQTT_PORT).isPresent()
+                && !checked.isSet(ListenerKeys.MQTT_WS_PORT)
+                && listeners.stream().noneMatch(each -> each.scheme().equals("ws"))
+                && hasRoomFor(forBrowsers)) {
+            // Each page that the user visits could otherwise publish and subscribe.
+            listeners.add(hasLogin() ? forBrowsers : forBrowsers.forLocalPages());
+        }
+    }
+
+    private boolean hasRoomFor(Listener added) {
+        return !checked.get(FrontKeys.LINK_PORT).equals(OptionalInt.of(added.port()))
+                && listeners.stream()
+                        .noneMatch(each ->
+                                each.port() == added.port() || each.name().equals(added.name()));
+    }
+
+    private boolean hasLogin() {
+        return Trial.hasLogin(checked.get(AuthKeys.AUTH));
+    }
+
+    /** A named listener has its own address, which a trial does not replace. With a front, only local clients are guests. */
+    void warnOfOpenTrial() {
+        if (hasLogin() || checked.get(FrontKeys.LINK_PORT).isPresent()) {
+            return;
+        }
+        for (Listener each : listeners) {
+            InetAddress address = new InetSocketAddress(each.host(), 0).getAddress();
+            boolean asksForCertificate = Optional.ofNullable(each.tls())
+                    .map(TlsSettings::clients)
+                    .filter(TlsSettings.Clients::required)
+                    .isPresent();
+            if (address != null && !address.isLoopbackAddress() && !asksForCertificate) {
+                checked.warn(
+                        checked.where(ListenerKeys.LISTENERS) + ": " + each.name()
+                                + " accepts clients of other hosts without a login (expected: auth=file; see docs/guides/access.md)");
+            }
+        }
     }
 
     /** The key that sets the port of a listener. */
     static Key<?> keyOf(Validation checked, Listener listener) {
         return USUAL.stream()
                 .filter(usual -> usual.name().equals(listener.name())
-                        && checked.get(usual.port()).isPresent())
+                        && (listener.isOptional() || checked.get(usual.port()).isPresent()))
                 .<Key<?>>map(Usual::port)
                 .findFirst()
                 .orElse(ListenerKeys.LISTENERS);

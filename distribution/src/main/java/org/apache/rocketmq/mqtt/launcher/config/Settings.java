@@ -207,13 +207,18 @@ public record Settings(
         AdminSettings admin = AdminSettings.of(checked, AdminKeys.ADDRESS, AdminKeys.PORT);
         Optional<TlsFiles> metaTls = ClusterTls.ofMetadata(checked).used();
         Optional<LinkSettings> fronts = LinkSettings.of(checked);
-        boolean isTrial =
-                !environment.getOrDefault(ConfigurationReader.EMBEDDED, "").isEmpty();
+        boolean isTrial = Trial.isOn(environment);
         AccessSettings access =
                 isTrial && fronts.isPresent() ? AccessSettings.ofTrialWithFront(checked) : AccessSettings.of(checked);
         Optional<PeerSettings> peers = ClusterSettings.of(checked);
         ListenerSettings listeners = ListenerSettings.of(checked);
         listeners.checkCertificateNames(access);
+        if (isTrial) {
+            listeners.warnOfOpenTrial();
+        }
+        if (Trial.opensFurtherPorts(environment)) {
+            listeners.addThoseOfTrial();
+        }
         SecretFiles.check(checked, privateKeys(listeners.all()));
         AclChoice acl = AclChoice.of(checked);
         DeviceSettings devices = DeviceSettings.of(checked);
@@ -229,8 +234,7 @@ public record Settings(
                 store(checked, brokerTls),
                 checked.setting(RocketMqKeys.NAME_SERVERS),
                 checked.get(RocketMqKeys.NAME_SERVER_TIMEOUT),
-                Optional.ofNullable(environment.get(ConfigurationReader.EMBEDDED_READY_FILE))
-                        .map(Path::of),
+                Optional.ofNullable(environment.get(Trial.READY_FILE)).map(Path::of),
                 metadata(checked, metaTls, nodes),
                 ListenSettings.ofGateway(checked, listeners.all(), admin, peers, fronts),
                 peers,
@@ -245,7 +249,7 @@ public record Settings(
                 hostWarnings(checked, environment),
                 fronts,
                 devices,
-                listeners.amqp(isTrial),
+                listeners.amqp(),
                 ownStore,
                 EffectiveSettings.of(checked));
     }
@@ -259,7 +263,7 @@ public record Settings(
     /** Few hosts allow the default of {@code maxConn}, and few gateways need it. So only a low limit is reported. */
     static List<String> hostWarnings(Validation checked, Map<String, String> environment) {
         int wanted = checked.get(LimitKeys.MAX_CONNECTIONS);
-        int usual = environment.containsKey(ConfigurationReader.EMBEDDED) ? CONNECTIONS_OF_A_TRIAL : USUAL_CONNECTIONS;
+        int usual = Trial.isOn(environment) ? CONNECTIONS_OF_A_TRIAL : USUAL_CONNECTIONS;
         int needed = checked.isSet(LimitKeys.MAX_CONNECTIONS) ? wanted : usual;
         return openFiles(checked).warning(wanted, needed).stream().toList();
     }

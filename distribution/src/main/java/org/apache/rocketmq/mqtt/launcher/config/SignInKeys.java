@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.launcher.config;
 
 import java.net.URI;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.rocketmq.mqtt.api.signin.ClaimMapping;
@@ -57,36 +56,5 @@ final class SignInKeys {
 
     private static boolean isPlain(URI url) {
         return url.getRawQuery() == null && url.getRawFragment() == null;
-    }
-
-    static SignInSettings read(Validation checked) {
-        return new SignInSettings(checked.get(DURATION), provider(checked));
-    }
-
-    private static Optional<SignInSettings.Provider> provider(Validation checked) {
-        Map<Key<?>, Boolean> isMissing = new LinkedHashMap<>();
-        isMissing.put(ISSUER, checked.get(ISSUER).isEmpty());
-        isMissing.put(CLIENT_ID, checked.get(CLIENT_ID).isEmpty());
-        isMissing.put(REDIRECT_URL, checked.get(REDIRECT_URL).isEmpty());
-        isMissing.put(ROLES, checked.get(ROLES).isEmpty());
-        isMissing.forEach((key, lacks) -> {
-            if (lacks && isMissing.containsValue(false)) {
-                checked.missing(key, "all or none of oidcIssuer, oidcClientId, oidcRedirectUrl and oidcRoles");
-            }
-        });
-        if (isMissing.containsValue(true)) {
-            return Optional.empty();
-        }
-        URI console = checked.get(REDIRECT_URL).orElseThrow();
-        if (!AuthKeys.isSecure(console)) {
-            checked.warn("oidcRedirectUrl: " + console + ": sign-ins can be read on the way (expected: https)");
-        }
-        return Optional.of(new SignInSettings.Provider(
-                checked.get(ISSUER).orElseThrow(),
-                checked.get(CLIENT_ID),
-                checked.get(CLIENT_SECRET),
-                console,
-                checked.get(SCOPES),
-                new ClaimMapping(checked.get(NAME_CLAIM), checked.get(ROLE_CLAIM), checked.get(ROLES))));
     }
 }

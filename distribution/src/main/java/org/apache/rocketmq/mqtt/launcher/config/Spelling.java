@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.launcher.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds characters that are in a value by mistake: quotes around it, a comment after it, and invisible blanks. */
@@ -11,6 +12,7 @@ final class Spelling {
     private static final String OPENING = "\"'\u201C\u201D\u201E\u2018\u2019\u201A";
     private static final String CLOSING = "\"'\u201C\u201D\u2018\u2019";
     private static final Pattern COMMENT = Pattern.compile("(^|\\s)#.*");
+    private static final Pattern QUOTED = Pattern.compile("[" + OPENING + "](.*?)[" + CLOSING + "](\\s+#.*)?");
     private static final Pattern DROPPED_BACKSLASH =
             Pattern.compile("(?<!\\\\)(\\\\\\\\)*\\\\[^\\\\\\p{L}\\p{N}\\s:=#!\"'].*");
 
@@ -30,8 +32,13 @@ final class Spelling {
                 seen.append(' ');
             }
         }
-        String text = COMMENT.matcher(seen).replaceFirst("").strip();
-        return isQuoted(text) ? text.substring(1, text.length() - 1).strip() : text;
+        Matcher quoted = QUOTED.matcher(seen.toString().strip());
+        return (quoted.matches() ? quoted.group(1) : COMMENT.matcher(seen).replaceFirst("")).strip();
+    }
+
+    /** Whether a value has quotes around it or a comment after it, as typed and without a backslash before them. */
+    static boolean isDecorated(String typed) {
+        return isQuoted(typed) || COMMENT.matcher(typed).find();
     }
 
     /** Whether the value is empty, with or without quotes. */
@@ -63,7 +70,7 @@ final class Spelling {
         return doubts;
     }
 
-    private static boolean isQuoted(String text) {
+    static boolean isQuoted(String text) {
         return text.length() >= 2
                 && OPENING.indexOf(text.charAt(0)) >= 0
                 && CLOSING.indexOf(text.charAt(text.length() - 1)) >= 0;

@@ -19,7 +19,7 @@ final class StoreChoice {
             }
             return Optional.empty();
         }
-        if (!environment.getOrDefault(ConfigurationReader.EMBEDDED, "").isEmpty()) {
+        if (Trial.isOn(environment)) {
             checked.fault(StoreKeys.CLASS, "replaces RocketMQ", "a start without --embedded");
         }
         for (Key<Boolean> key : List.of(EventKeys.CLIENT_EVENTS, RocketMqKeys.WAIT_FOR_SLAVE)) {

@@ -13,6 +13,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Network;
@@ -24,15 +25,26 @@ import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
  *
  * @param expectation describes them, with their unit, after "expected:" in messages and in docs/reference/configuration.md
  * @param parser reads a text without blanks at its ends; empty if the value is not allowed
+ * @param plain translates another spelling with one meaning, such as {@code 10s} or {@code yes}, for the parser
  */
-record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
+record Syntax<T>(String expectation, Function<String, Optional<T>> parser, UnaryOperator<String> plain) {
 
+    private static final String PATH = "a path";
+    private static final String PATH_OR_NONE = "a path, or empty";
     private static final Pattern TOPIC = Pattern.compile("[%|a-zA-Z0-9_-]{1,127}");
     private static final Pattern NODE_NAME = Pattern.compile("[a-zA-Z0-9._-]{0,100}");
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,15}");
 
+    Syntax(String expectation, Function<String, Optional<T>> parser) {
+        this(expectation, parser, UnaryOperator.identity());
+    }
+
     Optional<T> parse(String text) {
-        return parser.apply(text);
+        return parser.apply(plain.apply(text));
+    }
+
+    boolean isForPaths() {
+        return expectation.equals(PATH) || expectation.equals(PATH_OR_NONE);
     }
 
     private static Syntax<String> texts(String expectation, Predicate<String> isAllowed) {
@@ -44,21 +56,22 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
     }
 
     static Syntax<Integer> number(int least, int most, String unit) {
-        return number(least, most, " " + unit, Math::toIntExact);
+        return number(least, most, unit, Math::toIntExact);
     }
 
     static Syntax<Duration> millis(int least, int most) {
-        return number(least, most, " ms", Duration::ofMillis);
+        return number(least, most, "ms", Duration::ofMillis);
     }
 
     static Syntax<Duration> seconds(int least, int most) {
-        return number(least, most, " s", Duration::ofSeconds);
+        return number(least, most, "s", Duration::ofSeconds);
     }
 
     private static <T> Syntax<T> number(int least, int most, String unit, Function<Long, T> type) {
         return new Syntax<>(
-                least + ".." + most + unit,
-                text -> parseNumber(text).filter(n -> n >= least && n <= most).map(type));
+                least + ".." + most + (unit.isEmpty() ? "" : " " + unit),
+                text -> parseNumber(text).filter(n -> n >= least && n <= most).map(type),
+                text -> Units.convert(text, unit));
     }
 
     /** A port to listen on; empty for {@code off}. */
@@ -68,14 +81,15 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
                 port.expectation() + ", or off",
                 text -> text.equalsIgnoreCase("off")
                         ? Optional.of(OptionalInt.empty())
-                        : port.parse(text).map(OptionalInt::of));
+                        : port.parse(text).map(OptionalInt::of),
+                text -> text.matches("(?i)no|false") ? "off" : text);
     }
 
     /** {@link ListenerSettings} checks each listener. */
     static Syntax<String> listeners() {
         return texts(
                 "name=tcp|tls|ws|wss|quic|amqp|amqps://host:port[?option=value], more of them separated by commas; or empty",
-                text -> true);
+                text -> !Spelling.isDecorated(text));
     }
 
     static Syntax<String> webSocketPath() {
@@ -110,15 +124,25 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
     static Syntax<Long> bytes(long least) {
         return new Syntax<>(
                 "0 (automatic) or at least " + least + " bytes",
-                text -> parseNumber(text).filter(n -> n == 0 || n >= least));
+                text -> parseNumber(text).filter(n -> n == 0 || n >= least),
+                text -> Units.convert(text, "bytes"));
     }
 
     static Syntax<Boolean> flag() {
-        return new Syntax<>("true or false", text -> switch (text.toLowerCase(Locale.ROOT)) {
-            case "true" -> Optional.of(true);
-            case "false" -> Optional.of(false);
-            default -> Optional.empty();
-        });
+        return new Syntax<>(
+                "true or false",
+                text -> Optional.of(text)
+                        .filter(Set.of("true", "false")::contains)
+                        .map(Boolean::valueOf),
+                Syntax::plainFlag);
+    }
+
+    private static String plainFlag(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on", "1" -> "true";
+            case "false", "no", "off", "0" -> "false";
+            default -> text;
+        };
     }
 
     static Syntax<String> oneOf(String... words) {
@@ -154,13 +178,14 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
     }
 
     static Syntax<String> nothing() {
-        return texts("not set", text -> text.isEmpty() || text.equalsIgnoreCase("false"));
+        return texts("not set", text -> text.isEmpty() || plainFlag(text).equals("false"));
     }
 
     static Syntax<String> host() {
         return texts(
                 "a host name or an address, without a port",
-                text -> !text.isEmpty() && text.chars().noneMatch(c -> c == '/' || c == '"' || Blanks.is((char) c)));
+                text -> !text.isEmpty()
+                        && text.chars().noneMatch(c -> c == '/' || c == '"' || c == '\'' || Blanks.is((char) c)));
     }
 
     static Syntax<String> hostOrNone() {
@@ -261,11 +286,11 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
     }
 
     static Syntax<String> path() {
-        return texts("a path", text -> !text.isEmpty() && isPath(text));
+        return texts(PATH, text -> !text.isEmpty() && isPath(text));
     }
 
     static Syntax<String> pathOrNone() {
-        return texts("a path, or empty", Syntax::isPath);
+        return texts(PATH_OR_NONE, Syntax::isPath);
     }
 
     static Syntax<String> className() {

@@ -26,7 +26,7 @@ final class Validation {
 
     /** @throws ConfigurationException with all values that are not allowed */
     Validation(Path directory, Path home, Map<String, String> environment) {
-        this.values = ConfigurationReader.read(directory, environment);
+        this.values = ConfigurationReader.read(directory, home, environment);
         this.directory = directory;
         this.home = home;
         this.warnings = new ArrayList<>(values.warnings());
@@ -108,18 +108,16 @@ final class Validation {
 
     /** Where the key is set, or where it can be set, and its name there. */
     String where(Key<?> key) {
-        return values.fromEnvironment().contains(key)
-                ? ConfigurationReader.ENVIRONMENT + ": " + key.environmentName()
-                : location(key.file()) + ": " + key.name();
+        return values.origin(key).where(key, directory);
     }
 
     /** What to change for another value, as a part of a sentence. */
     String setting(Key<?> key) {
-        if (values.fromEnvironment().contains(key)) {
+        if (values.origin(key).isVariable()) {
             return key.environmentName();
         }
         String inFile = key.name() + " in " + location(key.file());
-        return isSet(key) ? inFile : inFile + " or " + key.environmentName();
+        return values.origin(key).kind() == Origin.Kind.FILE ? inFile : inFile + " or " + key.environmentName();
     }
 
     private Path location(ConfigFile file) {

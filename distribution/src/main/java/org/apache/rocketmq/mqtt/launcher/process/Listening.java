@@ -16,7 +16,6 @@ import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
 import org.apache.rocketmq.mqtt.launcher.config.AdminSettings;
-import org.apache.rocketmq.mqtt.launcher.config.AmqpChoice;
 import org.apache.rocketmq.mqtt.launcher.config.LinkSettings;
 import org.apache.rocketmq.mqtt.launcher.config.ListenSettings;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
@@ -36,13 +35,6 @@ public final class Listening {
         }
     }
 
-    /** The listeners for AMQP to open. To be called just before {@link #start}, so that a free port is still free. */
-    public static List<Listener> forAmqp(AmqpChoice amqp) {
-        return amqp.listeners().stream()
-                .filter(listener -> !amqp.isOptional() || isFree(listener))
-                .toList();
-    }
-
     /** macOS lets a listener on loopback take the clients of another server that listens on all addresses. */
     private static boolean isFree(Listener listener) {
         return canBind(new InetSocketAddress(listener.host(), listener.port()))
@@ -60,17 +52,32 @@ public final class Listening {
     }
 
     /** A line for each optional listener that is not among the open ones. */
-    public static List<String> warnings(AmqpChoice amqp, Set<String> open) {
-        return amqp.listeners().stream()
-                .filter(listener -> amqp.isOptional() && !open.contains(listener.name()))
-                .map(listener -> "AMQP is off: port " + listener.port()
-                        + " is in use (expected: a free port, or off; set amqpPort or MQTT_AMQP_PORT)")
+    public static List<String> warnings(List<Listener> listeners, Set<String> open) {
+        return listeners.stream()
+                .filter(listener -> listener.isOptional() && !open.contains(listener.name()))
+                .map(Listening::describeOmitted)
+                .toList();
+    }
+
+    private static String describeOmitted(Listener listener) {
+        boolean isAmqp = listener.webSocketPath() == null;
+        return (isAmqp ? "AMQP" : "WebSocket") + " is off: port " + listener.port()
+                + " is in use (expected: a free port, or off; set "
+                + (isAmqp ? "amqpPort or MQTT_AMQP_PORT" : "mqttWsPort or MQTT_MQTT_WS_PORT") + ")";
+    }
+
+    /** The listeners without the optional ones whose port is in use now. */
+    public static List<Listener> toOpen(List<Listener> listeners) {
+        return listeners.stream()
+                .filter(listener -> !listener.isOptional() || isFree(listener))
                 .toList();
     }
 
     /** @throws StartException with the setting to change, if an address cannot be bound */
     public static void start(MqttServer server, Settings settings) {
-        start(server::start, server::addresses, settings.listeners(), settings.listen());
+        List<Listener> open = toOpen(settings.listeners());
+        settings.listeners().stream().filter(each -> !open.contains(each)).forEach(server::omit);
+        start(server::start, server::addresses, open, settings.listen());
     }
 
     public static void start(

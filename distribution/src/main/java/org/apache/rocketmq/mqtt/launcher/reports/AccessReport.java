@@ -75,9 +75,12 @@ public record AccessReport(
     @Override
     public List<AccessSource.Listener> listeners() {
         List<String> urls = stage.urls(); // in the same order, with the ports that were chosen
+        var open = configured.listeners().stream()
+                .filter(listener -> !listener.isOptional() || stage.isOpen(listener.name()))
+                .toList();
         List<AccessSource.Listener> all = new ArrayList<>();
         for (int i = 0; i < urls.size(); i++) {
-            var listener = configured.listeners().get(i);
+            var listener = open.get(i);
             TlsSettings.Clients clients =
                     listener.tls() == null ? null : listener.tls().clients();
             all.add(new AccessSource.Listener(

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.launcher.reports;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Whether a gateway starts, runs or stops. Safe for all threads. */
 public final class GatewayState {
 
+    private volatile Set<String> openListeners = Set.of();
     private volatile Urls urls = new Urls(List.of(), List.of());
     private volatile Supplier<String> guard = () -> "connections=0";
     private volatile Supplier<List<String>> groups = List::of;
@@ -43,6 +45,15 @@ public final class GatewayState {
     public void serve(List<String> mqttUrls, List<String> amqpUrls) {
         urls = new Urls(mqttUrls, amqpUrls);
         started = true;
+    }
+
+    /** @param names of the listeners that are bound */
+    public void opened(Set<String> names) {
+        openListeners = Set.copyOf(names);
+    }
+
+    boolean isOpen(String listener) {
+        return openListeners.contains(listener);
     }
 
     public boolean isStarting() {

@@ -46,7 +46,7 @@ final class ConfigurationReaderTest {
         write("meta.conf", "metaTls=");
 
         assertThat(ConfigurationReader.read(directory, Map.of()).warnings())
-                .containsExactly(directory.resolve("meta.conf") + ": metaTls: empty, so the default applies: false");
+                .containsExactly(directory.resolve("meta.conf") + ":1: metaTls: empty, so the default applies: false");
     }
 
     @Test
@@ -63,9 +63,9 @@ final class ConfigurationReaderTest {
 
     @Test
     void unknownVariableIsAWarning() {
-        assertThat(ConfigurationReader.read(directory, Map.of("MQTT_PORT", "1883"))
+        assertThat(ConfigurationReader.read(directory, Map.of("MQTT_COLOUR", "red"))
                         .warnings())
-                .containsExactly("environment: MQTT_PORT: no such key, ignored");
+                .containsExactly("environment: MQTT_COLOUR: no such key, ignored");
     }
 
     /** The script sets MQTT_EMBEDDED. An authentication in conf/ is still used, also if the file is UTF-16. */
@@ -99,7 +99,40 @@ final class ConfigurationReaderTest {
         write("connect.conf", "mqtPort=1883");
 
         assertThat(faults())
-                .containsExactly(directory.resolve("connect.conf") + ": mqtPort: unknown key (did you mean mqttPort?)");
+                .containsExactly(
+                        directory.resolve("connect.conf") + ":1: mqtPort: unknown key (did you mean mqttPort?)");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "service.conf|auht=file|auth",
+                "connect.conf|auht=file|auth, in service.conf",
+                "connect.conf|wsPort=8888|mqttWsPort",
+                "connect.conf|websocketPort=8888|mqttWsPort",
+                "connect.conf|websockets_prot=8888|mqttWsPort",
+                "connect.conf|sslPort=8883|mqttTlsPort",
+                "connect.conf|port=1883|mqttPort",
+                "connect.conf|bind_address=127.0.0.1|bindAddress",
+                "connect.conf|websocketPath=/mqtt|webSocketPath",
+                "service.conf|auth=fiel|file",
+                "service.conf|autoCreateTopics=ture|true",
+                "connect.conf|tlsClientAuth=require|required",
+            })
+    void nearMissGetsASuggestion(String file, String line, String meant) throws IOException {
+        write(file, line);
+
+        assertThat(faults()).singleElement().asString().endsWith("(did you mean " + meant + "?)");
+    }
+
+    @Test
+    void faultOfSeveralKeysHasItsLineToo() throws IOException {
+        write("connect.conf", "# buffers", "highWater=1kB", "lowWater=2kB");
+
+        assertThat(TestSettings.faults(() -> Settings.load(directory, directory, Map.of("MQTT_AUTH", "anonymous"))))
+                .containsExactly(
+                        directory.resolve("connect.conf") + ":3: lowWater: 2048 (expected: at most highWater, 1024)");
     }
 
     @Test
@@ -152,7 +185,12 @@ final class ConfigurationReaderTest {
                 "service.conf|NAMESRV_ADDR|127.0.0.1|host:port, more of them separated by ;",
                 "service.conf|NAMESRV_ADDR|a:1;;b:2|host:port, more of them separated by ;",
                 "service.conf|NAMESRV_ADDR|a:70000|host:port, more of them separated by ;",
-                "service.conf|autoCreateTopics|yes|true or false",
+                "service.conf|autoCreateTopics|maybe|true or false",
+                "connect.conf|connectTimeoutMs|1MB|1",
+                "connect.conf|connectTimeoutMs|9999d|1",
+                "connect.conf|moveTimeoutSeconds|1500ms|1..86400 s",
+                "connect.conf|maxPacketSizeInByte|10s|128..268435460 bytes",
+                "connect.conf|maxConn|10k|1..100000000",
                 "service.conf|windowMemoryBytes|17|0 (automatic) or at least 65536",
                 "service.conf|defaultParentTopic|a/b|a RocketMQ topic name: letters, digits, %, |, _ or -; at most 127",
                 "service.conf|feedTopics|a,,b|RocketMQ topic names separated by commas, or empty",
@@ -166,7 +204,7 @@ final class ConfigurationReaderTest {
         assertThat(faults())
                 .singleElement()
                 .asString()
-                .startsWith(directory.resolve(file) + ": " + key + ": " + value + " (expected: " + expectation);
+                .startsWith(directory.resolve(file) + ":1: " + key + ": " + value + " (expected: " + expectation);
     }
 
     @Test
@@ -175,9 +213,9 @@ final class ConfigurationReaderTest {
 
         assertThatThrownBy(() -> ConfigurationReader.read(directory, Map.of("MQTT_MAX_CONN", "many")))
                 .hasMessage("mistakes in the configuration:"
-                        + "\n  " + directory.resolve("connect.conf") + ": mqttPort: x (expected: 0..65535, or off)"
+                        + "\n  " + directory.resolve("connect.conf") + ":1: mqttPort: x (expected: 0..65535, or off)"
                         + "\n  " + directory.resolve("connect.conf")
-                        + ": maxPort: unknown key (expected: a key of docs/reference/configuration.md)"
+                        + ":2: maxPort: unknown key (expected: a key of docs/reference/configuration.md)"
                         + "\n  environment: MQTT_MAX_CONN: many (expected: 1..100000000)");
     }
 

@@ -143,7 +143,8 @@ final class ListenerSettingsTest {
         Map<String, String> trial = Map.of("MQTT_EMBEDDED", "yes");
 
         assertThat(load(Map.of(), Map.of()).amqp().listeners()).isEmpty();
-        assertThat(load(trial, Map.of()).amqp().listeners()).containsExactly(Listener.tcp("amqp", "127.0.0.1", 5_672));
+        assertThat(load(trial, Map.of()).amqp().listeners())
+                .containsExactly(Listener.tcp("amqp", "127.0.0.1", 5_672).optional());
         assertThat(load(trial, Map.of()).amqp().isOptional()).isTrue();
         assertThat(load(trial, Map.of("MQTT_AMQP_PORT", "5672")).amqp().isOptional())
                 .isFalse();

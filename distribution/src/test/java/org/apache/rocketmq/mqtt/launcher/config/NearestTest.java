@@ -26,5 +26,6 @@ final class NearestTest {
         assertThat(Nearest.distance("kitten", "sitting")).isEqualTo(3);
         assertThat(Nearest.distance("", "abc")).isEqualTo(3);
         assertThat(Nearest.distance("ABC", "abc")).isZero();
+        assertThat(Nearest.distance("auht", "auth")).isEqualTo(1);
     }
 }

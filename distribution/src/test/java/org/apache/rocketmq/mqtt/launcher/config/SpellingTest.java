@@ -106,6 +106,54 @@ final class SpellingTest {
         assertThat(found.warnings()).isEmpty();
     }
 
+    /** Programs that read the list of settings get the plain value. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "connectTimeoutMs|10s|10000",
+                "connectTimeoutMs|1.5 s|1500",
+                "connectTimeoutMs|\"500ms\" # short|500",
+                "moveTimeoutSeconds|2m|120",
+                "moveTimeoutSeconds|1h|3600",
+                "moveTimeoutSeconds|3000ms|3",
+                "maxKeepAliveSeconds|5min|300",
+                "amqpConsumerTimeoutSeconds|7d|604800",
+                "maxPacketSizeInByte|1MB|1048576",
+                "maxPacketSizeInByte|64 KiB|65536",
+                "windowMemoryBytes|4g|4294967296",
+                "overloadHeapPercent|85%|85",
+                "autoCreateTopics|yes|true",
+                "autoCreateTopics|Off|false",
+                "mqttWsPort|no|off",
+                "bindAddress|'127.0.0.1'|127.0.0.1",
+                "listeners|\"a=tcp://127.0.0.1:1\"|a=tcp://127.0.0.1:1",
+                "aclFile|\"conf/acl.conf\"|conf/acl.conf",
+                "aclFile|conf/acl.conf # rules|conf/acl.conf",
+                "aclFile|'plant #1/acl.conf' # rules|plant #1/acl.conf",
+                "aclFile|plant \\#1/acl.conf|plant #1/acl.conf",
+                "aclFile|\\\"acl\\\"|\"acl\"",
+            })
+    void valuesWithOneMeaningAreAccepted(String name, String typed, String plain) throws IOException {
+        Key<?> key = Keys.find(name).orElseThrow();
+        Files.writeString(directory.resolve(key.file().fileName()), name + "=" + typed);
+
+        assertThat(read().texts()).containsEntry(key, plain);
+        assertThat(read().warnings()).isEmpty();
+    }
+
+    @Test
+    void folderWithQuotesInItsNameKeepsItsData(@TempDir Path home) throws IOException {
+        Files.writeString(directory.resolve("meta.conf"), "metaDirectory=\"data/meta\"");
+        Files.createDirectories(home.resolve("\"data/meta\""));
+
+        Configuration found = ConfigurationReader.read(directory, home, Map.of());
+
+        assertThat(found.get(MetaKeys.DIRECTORY)).isEqualTo("\"data/meta\"");
+        assertThat(found.warnings()).singleElement().asString().contains("the quotes are part of the value");
+    }
+
     private static String join(Iterable<?> values) {
         StringBuilder all = new StringBuilder();
         values.forEach(value -> all.append(all.isEmpty() ? "" : ";").append(value));
@@ -138,7 +186,7 @@ final class SpellingTest {
         assertThat(found.warnings())
                 .singleElement()
                 .asString()
-                .startsWith(directory.resolve("service.conf") + ": username: " + warning);
+                .startsWith(directory.resolve("service.conf") + ":1: username: " + warning);
     }
 
     @Test
@@ -185,7 +233,7 @@ final class SpellingTest {
             Configuration found = read();
             assertThat(found.isSet(key)).isFalse();
             assertThat(found.get(key))
-                    .isEqualTo(new Configuration(Map.of(), Set.of(), List.of(), List.of(), List.of()).get(key));
+                    .isEqualTo(new Configuration(Map.of(), Map.of(), List.of(), List.of(), List.of()).get(key));
             boolean isPlain = key.syntax().parse("").isPresent() && !ConfigurationReader.PROTECTIONS.contains(key);
             assertThat(found.warnings().isEmpty())
                     .isEqualTo((key.hasEffect() && isPlain) || key.support() == Key.Support.UNSUPPORTED);
