@@ -106,13 +106,16 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
+      <directory>src/main/archive</directory>
+      <outputDirectory/>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
       <directory>..</directory>
       <outputDirectory/>
       <includes>
         <include>LICENSE</include>
         <include>NOTICE</include>
-        <include>README.md</include>
-        <include>README.zh-CN.md</include>
         <include>CONTRIBUTING.md</include>
         <include>SECURITY.md</include>
       </includes>

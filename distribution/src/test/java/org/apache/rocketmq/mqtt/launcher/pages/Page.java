@@ -24,6 +24,9 @@ import java.util.stream.Stream;
  */
 public record Page(Path path, List<String> text, List<Block> blocks) {
 
+    /** Its links work only in the archive. */
+    public static final String ARCHIVE_README = "distribution/src/main/archive/README.md";
+
     static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
 
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");

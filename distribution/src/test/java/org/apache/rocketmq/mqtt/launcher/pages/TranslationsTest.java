@@ -33,6 +33,8 @@ final class TranslationsTest {
                 translations.add(new Translation(Page.of(path.replace(CHINESE, "")), page));
             }
         }
+        translations.add(new Translation(
+                Page.of(Page.ARCHIVE_README), Page.of(Page.ARCHIVE_README.replace(".md", CHINESE + ".md"))));
         return translations;
     }
 
