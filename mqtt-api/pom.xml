@@ -60,6 +60,24 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <!-- The console shows the manual, also where the gateway has no folder docs and no way to the Internet. -->
+        <directory>../docs</directory>
+        <targetPath>org/apache/rocketmq/mqtt/api/console/manual</targetPath>
+        <includes>
+          <include>**/*.md</include>
+          <include>**/*.png</include>
+          <include>**/*.svg</include>
+        </includes>
+      </resource>
+    </resources>
+  </build>
+
   <profiles>
     <profile>
       <id>full</id>

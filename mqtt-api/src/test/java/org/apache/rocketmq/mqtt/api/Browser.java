@@ -40,6 +40,24 @@ final class Browser implements AutoCloseable {
             check();
             """;
 
+    /** Calls back when the view has its data. The page removes the former view before this script gets the event. */
+    private static final String SHOW = """
+            const [hash, done] = arguments;
+            const check = () => {
+              if (!document.querySelector('main[aria-busy=false]')) return;
+              observer.disconnect();
+              done();
+            };
+            const observer = new MutationObserver(check);
+            const begin = () => {
+              observer.observe(document, { subtree: true, childList: true, attributes: true });
+              check();
+            };
+            if (location.hash === hash) return begin();
+            addEventListener('hashchange', begin, { once: true });
+            location.hash = hash;
+            """;
+
     private final HttpClient http = HttpClient.newHttpClient();
     private final Gson gson = new Gson();
     private final Process driver;
@@ -96,6 +114,11 @@ final class Browser implements AutoCloseable {
 
     void open(String url) throws IOException, InterruptedException {
         post(session + "/url", Map.of("url", url));
+    }
+
+    /** Opens a view of the console, and waits until it has its data. */
+    void show(String hash) throws IOException, InterruptedException {
+        runAsync(SHOW, hash);
     }
 
     void resize(int width, int height) throws IOException, InterruptedException {

@@ -72,6 +72,16 @@ final class ConsoleFilesTest {
     }
 
     @Test
+    void servesTheManualAndNothingBesideIt() throws Exception {
+        assertThat(send("GET", "/console/manual/guides/access.zh-CN.md").body())
+                .isEqualTo(Files.readString(Path.of("../docs/guides/access.zh-CN.md")));
+        assertThat(header(send("GET", "/console/manual/operation/console.png"), "Content-Type"))
+                .isEqualTo("image/png");
+        assertThat(send("GET", "/console/manual/../../openapi.json").statusCode())
+                .isEqualTo(404);
+    }
+
+    @Test
     void sendsAFileAgainOnlyIfItHasChanged() throws Exception {
         String tag = header(send("GET", "/console/app.js"), "ETag");
 

@@ -41,24 +41,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ConsoleTest {
 
-    /** Calls back when the view has its data. The page removes the former view before this script gets the event. */
-    private static final String SHOW = """
-            const [hash, done] = arguments;
-            const check = () => {
-              if (!document.querySelector('main[aria-busy=false]')) return;
-              observer.disconnect();
-              done();
-            };
-            const observer = new MutationObserver(check);
-            const begin = () => {
-              observer.observe(document, { subtree: true, childList: true, attributes: true });
-              check();
-            };
-            if (location.hash === hash) return begin();
-            addEventListener('hashchange', begin, { once: true });
-            location.hash = hash;
-            """;
-
     private static final String HOSTILE = "<img src=x onerror=document.title='run'>";
 
     private final FakeDirectory directory = new FakeDirectory();
@@ -95,7 +77,7 @@ final class ConsoleTest {
     }
 
     private void show(String hash) throws Exception {
-        browser.runAsync(SHOW, hash);
+        browser.show(hash);
     }
 
     @Test
@@ -226,7 +208,7 @@ final class ConsoleTest {
     void deletesARetainedMessageAndStoresItAgain() throws Exception {
         String path = "/retained/message?topic=plant%2F1";
         gateway.send("PUT", path, "{\"topic\":\"plant/1\",\"qos\":1,\"payload\":\"on\",\"payloadBytes\":2}");
-        show("#/topics?topic=plant%2F%2B");
+        show("#/retained?filter=plant%2F%2B");
         browser.click("td button", "Delete");
 
         browser.await(".notice", "Deleted the retained message of plant/1");
@@ -342,7 +324,7 @@ final class ConsoleTest {
                 .denied(new Person(new ClientId("meter"), "", "192.0.2.7"), "publish", "plant/7", Qos.AT_LEAST_ONCE);
         show("#/client?id=meter");
 
-        browser.await("[role=status]", "The rules denied: Publish to plant/7");
+        browser.await("[role=status]", "The ACL denied: Publish to plant/7");
     }
 
     @Test
@@ -592,11 +574,25 @@ final class ConsoleTest {
         browser.click("button", "Discard the draft");
     }
 
+    @Test
+    void savingShowsTheEffectFirstAndStopsAtAMistake() throws Exception {
+        show("#/rules");
+        browser.click("button", "Edit the stored rules");
+        browser.type("[name=rules]", "permit");
+        browser.click("button", "Save the rules");
+        browser.await(".editor [role=status]", "line 1");
+
+        browser.type("[name=rules]", "allow both user=unseen");
+        browser.click("button", "Save the rules");
+        browser.await("dialog", "would lose a right");
+        browser.click("dialog button", "Save the rules");
+        browser.click(".notice button", "Close");
+
+        assertThat(gateway.send("GET", "/rules/stored", "").body()).contains("user=unseen");
+    }
+
     private void previewRules(String text, String expected) throws Exception {
         browser.type("[name=rules]", text);
-        assertThat(browser.run("return document.querySelector('.editor').textContent")
-                        .getAsString())
-                .doesNotContain("Save");
         browser.click("button", "Show the effect");
         browser.await(".editor [role=status]", expected);
     }
@@ -654,6 +650,11 @@ final class ConsoleTest {
             "clients",
             "client?id=pump%2F1",
             "topics",
+            "topics?topic=a%2F%23",
+            "subscriptions",
+            "retained",
+            "connect",
+            "manual?page=guides%2Fauthorization",
             "traces",
             "publish",
             "tokens",

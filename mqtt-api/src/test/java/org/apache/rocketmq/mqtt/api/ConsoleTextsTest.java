@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -26,6 +27,7 @@ class ConsoleTextsTest {
 
     private static final Path FILES = Path.of("src/main/resources/org/apache/rocketmq/mqtt/api/console");
     private static final Pattern VALUE = Pattern.compile("\\{(\\w+)\\}");
+    private static final Pattern PAGE = Pattern.compile("(docs/[a-z]+/[a-z0-9-]+\\.md)(?:#([\\w-]+))?");
     private static final Pattern KEY = Pattern.compile("\\b(?:t|rich)\\(\\s*'([^']+)'");
 
     @Test
@@ -44,6 +46,29 @@ class ConsoleTextsTest {
         }
         used.removeAll(texts("en").keySet());
         assertEquals(Set.of(), used);
+    }
+
+    @Test
+    void linksToTheManualLeadToAHeading() throws IOException {
+        Set<String> broken = new TreeSet<>();
+        try (Stream<Path> files = Files.walk(FILES)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                for (MatchResult link : PAGE.matcher(Files.readString(file)).results().toList()) {
+                    Path page = Path.of("..", link.group(1));
+                    if (!Files.exists(page) || (link.group(2) != null && !anchors(page).contains(link.group(2)))) {
+                        broken.add(link.group());
+                    }
+                }
+            }
+        }
+        assertEquals(Set.of(), broken);
+    }
+
+    private static Set<String> anchors(Path page) throws IOException {
+        return Files.readAllLines(page).stream()
+                .filter(line -> line.startsWith("#"))
+                .map(line -> line.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").strip().replace(' ', '-'))
+                .collect(Collectors.toSet());
     }
 
     /** The names of the values in each text. */

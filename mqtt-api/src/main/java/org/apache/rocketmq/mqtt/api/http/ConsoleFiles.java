@@ -17,20 +17,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Answers requests for the files of the web console, which are in the jar. They need no token. Safe for any thread. */
+/** Answers requests for the files of the web console, and for the manual, which are in the jar. They need no token. Safe for any thread. */
 final class ConsoleFiles {
 
     private static final String FOLDER = "/console";
 
     private static final String RESOURCES = "/org/apache/rocketmq/mqtt/api/console/";
-    private static final Pattern NAME = Pattern.compile("([a-z-]+/)?[A-Za-z-]+\\.(html|js|css|json|svg)");
+    private static final Pattern NAME = Pattern.compile("([a-z-]+/){0,2}\\w[\\w.-]*\\.(html|js|css|json|svg|md|png)");
 
     private static final Map<String, String> TYPES = Map.of(
             "html", "text/html; charset=utf-8",
             "js", "text/javascript; charset=utf-8",
             "css", "text/css; charset=utf-8",
             "json", "application/json",
-            "svg", "image/svg+xml");
+            "svg", "image/svg+xml",
+            "md", "text/plain; charset=utf-8",
+            "png", "image/png");
 
     /** Texts of devices cannot become scripts, even if a template had a mistake. */
     private static final String POLICY =

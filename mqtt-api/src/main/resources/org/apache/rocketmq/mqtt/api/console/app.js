@@ -16,11 +16,13 @@ import { bans } from './views/bans.js';
 import { client } from './views/client.js';
 import { clients } from './views/clients.js';
 import { cluster } from './views/cluster.js';
+import { connect as connectView } from './views/connect.js';
 import { find } from './views/find.js';
 import { bridge, forward } from './views/forward.js';
 import { bridges, forwards } from './views/forwards.js';
 import { group } from './views/group.js';
 import { groups } from './views/groups.js';
+import { manual } from './views/manual.js';
 import { message } from './views/message.js';
 import { messages } from './views/messages.js';
 import { operators } from './views/operators.js';
@@ -31,8 +33,10 @@ import { publish } from './views/publish.js';
 import { queue } from './views/queue.js';
 import { queues } from './views/queues.js';
 import { quotas } from './views/quotas.js';
+import { retained } from './views/retained.js';
 import { rules } from './views/rules.js';
 import { setup } from './views/setup.js';
+import { subscriptions } from './views/subscriptions.js';
 import { tenant } from './views/tenant.js';
 import { tenants } from './views/tenants.js';
 import { tokens } from './views/tokens.js';
@@ -41,7 +45,7 @@ import { traces } from './views/traces.js';
 import { trouble } from './views/trouble.js';
 import { users } from './views/users.js';
 
-const VIEWS = { audit, bans, bridge, bridges, client, clients, cluster, find, forward, forwards, group, groups, message, messages, operators, overview, password, pending, publish, queue, queues, quotas, rules, setup, tenant, tenants, tokens, topics, traces, trouble, users };
+const VIEWS = { audit, bans, bridge, bridges, client, clients, cluster, connect: connectView, find, forward, forwards, group, groups, manual, message, messages, operators, overview, password, pending, publish, queue, queues, quotas, retained, rules, setup, subscriptions, tenant, tenants, tokens, topics, traces, trouble, users };
 
 /** Scripts cannot see the cookie. Without this mark, each first visit would be a refused request in the audit log. */
 const SIGNED_IN = 'mqtt.signedIn';

@@ -81,7 +81,8 @@ public final class Texts {
 
         @Nullable
         String find(String key) {
-            return catalog.has(key) ? catalog.get(key).getAsString() : null;
+            // Backticks only tell the console what to show in code type.
+            return catalog.has(key) ? catalog.get(key).getAsString().replace("`", "") : null;
         }
 
         /** The word for a value of the API. A newer gateway may send values that have no text yet. */

@@ -14,6 +14,12 @@ export function visible(text) {
   return html`<bdi class="id">${shown}</bdi>`;
 }
 
+/** A generated name is shortened, as Git does with a commit. @param {string} name */
+export const shortName = (name) => name.replace(/^(gateway-[\da-f]{8})-[\da-f-]{27}$/, '$1');
+
+/** @param {string | undefined} name */
+export const gatewayName = (name) => (name ? html`<span class="gateway" title=${name}>${shortName(name)}</span>` : nothing);
+
 /** @param {number | undefined} value */
 export function number(value) {
   return value === undefined ? '–' : value.toLocaleString(currentLanguage());

@@ -21,6 +21,9 @@ export function link(name, params = {}) {
   return `#/${name}${query.size ? `?${query}` : ''}`;
 }
 
+/** Whether a parameter has a wildcard. @param {string} topic */
+export const isFilter = (topic) => /(^|\/)(\+|#)(\/|$)/.test(topic);
+
 /** @param {string} hash Made by `link`. */
 export function go(hash) {
   location.hash = hash;

@@ -6,15 +6,24 @@ export const LANGUAGES = { en: 'English', 'zh-CN': '简体中文' };
 /** @type {Record<string, string>} */
 let catalog = {};
 let language = 'en';
+let code = '';
 
 /** @param {string} name One of `LANGUAGES`. */
 export async function loadTexts(name) {
   const response = await fetch(`texts/${name}.json`);
   if (!response.ok) throw new Error(`texts/${name}.json: HTTP ${response.status}`);
-  catalog = await response.json();
+  const texts = Object.entries(await response.json());
+  catalog = Object.fromEntries(texts.map(([key, text]) => [key, text.replaceAll('`', '')]));
+  code = [...new Set(texts.flatMap(([, text]) => text.split('`').filter((_, i) => i % 2 === 1)))]
+    .sort((a, b) => b.length - a.length)
+    .map((one) => one.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&'))
+    .join('|');
   language = name;
   document.documentElement.lang = name;
 }
+
+/** A regular expression for the keys and commands that any text has in backticks. */
+export const codeInTexts = () => code;
 
 export const currentLanguage = () => language;
 

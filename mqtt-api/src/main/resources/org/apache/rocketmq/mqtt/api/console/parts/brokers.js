@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html, nothing } from '../lit/lit-html.js';
 import { number, visible } from '../core/format.js';
+import { prose } from '../core/prose.js';
 import { t, word } from '../core/texts.js';
 import { meter } from './figures.js';
 import { table } from './table.js';
@@ -26,6 +27,7 @@ function stateOf({ name, state }, problems) {
   return html`<span class="state ${state}">${word('brokerState', state)}</span>${cause ? html`<br /><small>${word('brokerCause', cause)}</small>` : nothing}`;
 }
 
-function lightQueues({ lightQueues: used, lightQueueBudget: budget }) {
-  return used === undefined ? html`<span class="muted">${t('brokers.unlimited')}</span>` : meter(used, budget, `${number(used)} / ${number(budget)}`);
+function lightQueues({ lightQueues: used, lightQueueBudget: budget, capabilities }) {
+  if (used !== undefined) return meter(used, budget, `${number(used)} / ${number(budget)}`);
+  return capabilities.includes('lightQueues') ? html`${t('brokers.uncounted')}<br /><small>${prose(t('brokers.uncounted.why'))}</small>` : '–';
 }

@@ -3,7 +3,7 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { offers } from '../core/contract.js';
 import { link } from '../core/route.js';
-import { counted, moment, number, size, visible } from '../core/format.js';
+import { counted, gatewayName, moment, number, size, visible } from '../core/format.js';
 import { rich, t, word } from '../core/texts.js';
 import { unsubscribe } from './subscriptions.js';
 import { table } from './table.js';
@@ -18,11 +18,14 @@ const isReplay = (filter) => /^\$(s|sp|stream)\//.test(filter);
 
 const addressOf = (filter) => (isShared(filter) ? link('group', { id: filter }) : isReplay(filter) ? link('pending', { list: 'replays' }) : link('topics', { topic: filter }));
 
+/** @param {{filter: string}} subscription */
+export const filterLink = ({ filter }) => html`<a href=${addressOf(filter)}>${visible(filter)}</a>`;
+
 /** @param {any[]} subscriptions @param {string} id Of the client. */
 export function subscriptionTable(subscriptions, id) {
   /** @type {import('./table.js').Column[]} */
   const columns = [
-    { label: t('filter'), cell: ({ filter }) => html`<a href=${addressOf(filter)}>${visible(filter)}</a>` },
+    { label: t('filter'), cell: filterLink },
     { label: 'QoS', kind: 'number', cell: ({ qos }) => qos },
     { label: t('behind'), kind: 'number', cell: ({ behind, behindBound }) => counted(behind, behindBound) },
   ];
@@ -86,7 +89,7 @@ export function eventTable(page) {
     { label: t('address'), cell: ({ address }) => address },
   ];
   if (new Set(items.map(({ gateway }) => gateway)).size > 1) {
-    columns.push({ label: t('gateway'), kind: 'wide', cell: ({ gateway }) => gateway });
+    columns.push({ label: t('gateway'), kind: 'wide', cell: ({ gateway }) => gatewayName(gateway) });
   }
   return table({ caption: t('events'), empty: t('events.none'), items, columns });
 }

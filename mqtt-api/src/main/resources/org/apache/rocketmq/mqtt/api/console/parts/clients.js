@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html, nothing } from '../lit/lit-html.js';
-import { counted, moment, number, visible } from '../core/format.js';
+import { counted, gatewayName, moment, number, visible } from '../core/format.js';
 import { link } from '../core/route.js';
 import { t, word } from '../core/texts.js';
 import { table } from './table.js';
 
 /** @param {{protocol: string}} [connection] */
 export const isAmqp = (connection) => connection?.protocol.startsWith('AMQP') ?? false;
+
+/** @param {{protocol: string}} connection */
+export const protocolOf = (connection) => (isAmqp(connection) ? connection.protocol : `MQTT ${connection.protocol}`);
+
+/** A name that no login has checked is not the client's user. @param {{user?: string}} connection */
+export const userOf = ({ user }) => (user === undefined ? html`<span class="muted" title=${t('user.anonymous.why')}>${t('user.anonymous')}</span>` : visible(user));
 
 /** @param {{state: string}} client */
 export function clientState({ state }) {
@@ -31,9 +37,10 @@ export function clientTable({ items, caption, empty, selected, select }) {
       { label: t('state'), cell: clientState },
       { label: t('since'), cell: ({ connection, disconnectedAt }) => moment(connection?.connectedAt ?? disconnectedAt) },
       { label: t('behind'), kind: 'number', cell: (client) => waitingFor(client.connection ?? client) },
-      { label: t('gateway'), kind: 'wide', cell: ({ gateway }) => gateway },
+      { label: t('client.protocol'), kind: 'wide', cell: ({ connection }) => connection && html`<span class="item">${protocolOf(connection)}</span>` },
       { label: t('address'), kind: 'wide', cell: ({ connection }) => connection?.address },
-      { label: t('user'), kind: 'wide', cell: ({ connection }) => (connection?.user === undefined ? nothing : visible(connection.user)) },
+      { label: t('user'), kind: 'wide', cell: ({ connection }) => connection && userOf(connection) },
+      { label: t('gateway'), kind: 'wide', cell: ({ gateway }) => gatewayName(gateway) },
     ],
   });
 }
@@ -49,7 +56,7 @@ export function memberTable(options) {
       { label: t('group.inflight'), kind: 'number', cell: ({ connection }) => number(connection.inflight) },
       { label: t('client.connectedAt'), kind: 'wide', cell: ({ connection }) => moment(connection.connectedAt) },
       { label: t('address'), kind: 'wide', cell: ({ connection }) => connection.address },
-      { label: t('gateway'), kind: 'wide', cell: ({ gateway }) => gateway },
+      { label: t('gateway'), kind: 'wide', cell: ({ gateway }) => gatewayName(gateway) },
     ],
   });
 }

@@ -2,7 +2,7 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
 import { offers } from '../core/contract.js';
-import { compact, moment, number, size } from '../core/format.js';
+import { compact, gatewayName, moment, number, size } from '../core/format.js';
 import { link } from '../core/route.js';
 import { t, word } from '../core/texts.js';
 import { confirm } from './confirm.js';
@@ -14,7 +14,7 @@ import { table } from './table.js';
 export function gatewayTable(gateways) {
   /** @type {import('./table.js').Column[]} */
   const columns = [
-    { label: t('gateway'), cell: ({ name, host, addresses = [] }) => html`<strong class="id">${name}</strong><br /><small class="id">${[host, ...addresses].filter(Boolean).join(', ')}</small>` },
+    { label: t('gateway'), cell: ({ name, host, addresses = [] }) => html`<strong>${gatewayName(name)}</strong><br /><small class="id">${[host, ...addresses].filter(Boolean).join(', ')}</small>` },
     { label: t('state'), cell: stateOf },
     { label: t('nav.clients'), kind: 'number', cell: ({ name, connections }) => html`<a href=${link('clients', { gateway: name })}>${number(connections)}</a>` },
     { label: t('gateway.rates'), kind: 'wide number', cell: ({ usage }) => `${compact(usage?.receivedPerSecond)} / ${compact(usage?.sentPerSecond)}` },

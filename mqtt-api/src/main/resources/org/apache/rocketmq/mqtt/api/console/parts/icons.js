@@ -4,10 +4,13 @@ import { html } from '../lit/lit-html.js';
 /** Outlines in a square of 24. */
 const PATHS = {
   overview: 'M3 12h4l3-8 4 16 3-8h4',
+  connect: 'M9 3v5M15 3v5M6 8h12v4a6 6 0 0 1-12 0zM12 18v3',
   cluster: 'M4 4h16v6H4zM4 14h16v6H4zM8 7h.01M8 17h.01',
   tenants: 'M4 21V5h9v16M13 10h7v11M2 21h20M8 9h1M8 13h1M8 17h1',
   trouble: 'M12 4 2.5 20h19zM12 10v4M12 17h.01',
   clients: 'M7 7h10v10H7zM10 3v4M14 3v4M10 17v4M14 17v4M3 10h4M3 14h4M17 10h4M17 14h4',
+  subscriptions: 'M5 19h.01M5 12a7 7 0 0 1 7 7M5 5a14 14 0 0 1 14 14',
+  retained: 'M6 3h12v18l-6-5-6 5z',
   groups: 'M3 12h7M10 12l7-7h4M10 12h11M10 12l7 7h4',
   queues: 'M3 7h18v10H3M9 7v10M13 7v10M17 7v10',
   topics: 'M4 4h7v4H4zM7 8v10h6M7 12h6M13 10h7v4h-7zM13 16h7v4h-7z',

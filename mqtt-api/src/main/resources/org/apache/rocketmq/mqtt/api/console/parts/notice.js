@@ -15,11 +15,11 @@ let address = '';
  * Runs an action, tells its result and loads the view again.
  *
  * @param {() => Promise<any>} action
- * @param {(result: any) => {text: unknown, undo?: () => Promise<unknown>} | undefined} tell
+ * @param {(result: any) => {text: unknown, undo?: () => Promise<unknown>} | undefined} describe
  */
-export async function act(action, tell) {
+export async function act(action, describe) {
   try {
-    last = tell(await action());
+    last = describe(await action());
   } catch (error) {
     if (!(error instanceof Problem)) throw error;
     last = { text: problemText(error), isFailure: true };
@@ -27,6 +27,13 @@ export async function act(action, tell) {
   address = location.hash;
   redraw();
   await reload();
+}
+
+/** For what has changed nothing in the gateway. @param {string} text */
+export function tell(text) {
+  last = { text };
+  address = location.hash;
+  redraw();
 }
 
 export function notice() {

@@ -13,7 +13,7 @@ export function payloadView({ payload, encoding, payloadBytes }) {
   const bytes = encoding === 'base64' ? decoded(payload) : new TextEncoder().encode(payload);
   const text = textOf(bytes);
   return html`
-    ${text === undefined ? html`<p class="muted">${t('payload.binary')}</p>` : html`<pre tabindex="0">${prettyJson(text).slice(0, SHOWN)}</pre>`}
+    ${text === undefined ? html`<p class="muted">${t('payload.binary')}</p>` : html`<pre tabindex="0">${printable(prettyJson(text).slice(0, SHOWN))}</pre>`}
     ${bytes.length > SHOWN ? html`<p class="muted">${t('payload.cut')}</p>` : nothing}
     <details ?open=${text === undefined}>
       <summary>${t('payload.hex')}</summary>
@@ -29,7 +29,7 @@ export function payloadView({ payload, encoding, payloadBytes }) {
  */
 export function payloadStart({ payload = '', encoding }) {
   const text = encoding === 'base64' ? hexOf(decoded(payload.slice(0, 88))) : payload;
-  return html`<code class="id">${text.slice(0, SHOWN_IN_ROW)}${text.length > SHOWN_IN_ROW ? '…' : ''}</code>`;
+  return html`<code class="id">${printable(text.slice(0, SHOWN_IN_ROW))}${text.length > SHOWN_IN_ROW ? '…' : ''}</code>`;
 }
 
 export const FORMATS = ['text', 'json', 'hex'];
@@ -43,8 +43,12 @@ export function payloadAs({ payload = '', encoding, isShortened }, format) {
   const bytes = encoding === 'base64' ? decoded(payload) : new TextEncoder().encode(payload);
   const isHex = format === 'hex' || encoding === 'base64';
   const text = isHex ? [...bytes].map((one) => one.toString(16).padStart(2, '0')).join(' ') : format === 'json' ? prettyJson(payload) : payload;
-  return html`<code class="payload" dir="ltr">${text}${isShortened ? '…' : ''}</code>`;
+  return html`<code class="payload" dir="ltr">${printable(text)}${isShortened ? '…' : ''}</code>`;
 }
+
+/** Fonts have no sign for a control character, such as the NUL with which C programs end a text. @param {string} text */
+const printable = (text) =>
+  text.split(/([^\P{Cc}\t\n\r])/u).map((part, i) => (i % 2 ? html`<span class="muted">\\x${part.charCodeAt(0).toString(16).padStart(2, '0')}</span>` : part));
 
 /** @param {string} base64 */
 const decoded = (base64) => Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));

@@ -7,6 +7,7 @@ import { link } from '../core/route.js';
 import { rich, t } from '../core/texts.js';
 import { act } from './notice.js';
 import { payloadStart } from './payload.js';
+import { findRocketMqTopics, rocketMqTopicOf } from './rocketmq-topics.js';
 import { table } from './table.js';
 
 const KEPT = 100;
@@ -42,6 +43,7 @@ export async function receive(signal) {
   current = page.problem
     ? { ...current, hasEnded: true }
     : { ...current, last: page.items.at(-1)?.number ?? last, notShown: page.notShown, messages: [...page.items.reverse(), ...messages].slice(0, KEPT) };
+  findRocketMqTopics(current.messages.map(({ message }) => message.topic));
   return current;
 }
 
@@ -73,6 +75,15 @@ export function receivedMessages(received, filter) {
   `;
 }
 
+/** The same for a page that has its filter already. @param {Received | undefined} received @param {string} filter */
+export function messagesOfFilter(received, filter) {
+  const own = received?.filter === filter ? received : undefined;
+  const isRunning = own && !own.hasEnded;
+  const toggle = () => act(isRunning ? stop : () => start(filter), () => undefined);
+  return html`<p class="actions"><button class=${isRunning ? '' : 'primary'} @click=${toggle}>${t(isRunning ? 'received.stop' : 'received.watch')}</button></p>
+    ${own ? html`<div class="live">${messageTable(own)}</div>` : nothing}`;
+}
+
 /** @param {Received} received */
 function messageTable({ filter, endsAt, hasEnded, notShown, messages }) {
   const values = { filter: visible(filter), time: moment(endsAt) };
@@ -89,6 +100,7 @@ function messageTable({ filter, endsAt, hasEnded, notShown, messages }) {
         { label: t('message.storedAt'), kind: 'wide', cell: ({ storedAt }) => moment(storedAt) },
         { label: t('topic'), cell: ({ message: { topic } }) => html`<a href=${link('topics', { topic })}>${visible(topic)}</a>` },
         { label: t('message.payload'), cell: ({ message }) => payloadStart(message) },
+        { label: t('rocketMqTopic'), kind: 'wide', cell: ({ message }) => rocketMqTopicOf(message.topic) },
       ],
     })}
   `;

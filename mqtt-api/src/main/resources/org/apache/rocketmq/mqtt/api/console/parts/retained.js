@@ -10,17 +10,19 @@ import { payloadView } from './payload.js';
 import { table } from './table.js';
 import { problemBox, verdict } from './verdict.js';
 
-/** @param {any[]} items */
-export function retainedTable(items) {
+/** @param {any[]} items @param {Record<string, string>} params Of the view. */
+export function retainedTable(items, params) {
   /** @type {import('./table.js').Column[]} */
   const columns = [
     { label: t('topic'), cell: ({ topic }) => html`<a href=${link('topics', { topic })}>${visible(topic)}</a>` },
+    { label: 'QoS', kind: 'wide number', cell: ({ qos }) => qos },
     { label: t('message.size'), kind: 'number', cell: ({ payloadBytes }) => size(payloadBytes) },
     { label: t('message.publisher'), kind: 'wide', cell: ({ publisher }) => (publisher ? visible(publisher) : t('message.backend')) },
-    { label: t('message.expiresAt'), kind: 'wide', cell: ({ expiresAt }) => moment(expiresAt) },
+    { label: t('message.expiresAt'), kind: 'wide', cell: ({ expiresAt }) => (expiresAt ? moment(expiresAt) : '–') },
   ];
-  if (offers('deleteRetained')) columns.push({ label: t('actions'), cell: ({ topic }) => deleteButton(topic) });
-  return table({ caption: t('retained'), empty: t('retained.none'), items, columns });
+  const show = (topic) => html`<a class="button" href=${link('retained', { ...params, topic })}>${t('retained.show')}</a>`;
+  if (offers('deleteRetained')) columns.push({ label: t('actions'), cell: ({ topic }) => html`<span class="item">${show(topic)} ${deleteButton(topic)}</span>` });
+  return table({ caption: t('retained.caption'), empty: t(params.filter ? 'retained.noMatch' : 'retained.none'), items, columns });
 }
 
 /** Without a question, because the deleted message can be stored again. */

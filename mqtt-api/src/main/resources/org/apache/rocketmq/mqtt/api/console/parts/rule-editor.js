@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Edits the stored rules. A text can be saved only after its effect on the connected clients was shown. */
+/** Edits the stored rules. Saving first shows their effect on the connected clients. */
 import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
 import { scope } from '../core/contract.js';
@@ -8,11 +8,18 @@ import { redraw } from '../core/page.js';
 import { t } from '../core/texts.js';
 import { confirm } from './confirm.js';
 import { act } from './notice.js';
-import { table } from './table.js';
+import { note, table } from './table.js';
 import { problemBox, unreachedNote, verdict } from './verdict.js';
 
 /** @type {Map<string, {text: string, revision: number, preview?: any}>} By tenant. A draft outlasts a look at another view. */
 const drafts = new Map();
+
+const EXAMPLES = {
+  user: 'allow both topic=home/%u/#',
+  publish: 'allow publish user=sensor-* topic=factory/%c/#',
+  subscribe: 'allow subscribe user=office topic=factory/#',
+  address: 'deny publish address=10.9.0.0/16',
+};
 
 export function ruleEditor() {
   const { tenant } = scope;
@@ -36,11 +43,16 @@ export function ruleEditor() {
       <textarea name="rules" rows="12" wrap="off" spellcheck="false" placeholder="allow both topic=home/%u/#" .value=${draft.text} @input=${edit}></textarea>
     </label>
     <p class="actions">
-      ${preview && !preview.problem ? html`<button class="primary" @click=${() => save(tenant, draft)}>${t('rules.save')}…</button>` : nothing}
+      <button class="primary" @click=${() => save(tenant, draft)}>${t('rules.save')}…</button>
       <button @click=${() => look(draft)}>${t('rules.preview')}</button>
       <button @click=${discard}>${t('rules.discard')}</button>
     </p>
     ${preview ? effect(preview) : nothing}
+    <details open>
+      <summary>${t('rules.examples')}</summary>
+      <dl class="examples">${Object.entries(EXAMPLES).map(([name, rule]) => html`<dt><code>${rule}</code></dt><dd>${t(`rules.example.${name}`)}</dd>`)}</dl>
+      ${note(t('rules.syntax'))}
+    </details>
   </section>`;
 }
 
@@ -72,7 +84,10 @@ function effect(preview) {
   ${unreachedNote(preview.unreached)} ${preview.affected ? table({ caption: t('rules.losses'), empty: '', items: preview.items, columns }) : nothing}`;
 }
 
-async function save(tenant, { text, revision, preview }) {
+async function save(tenant, draft) {
+  if (!draft.preview || draft.preview.problem) await look(draft);
+  const { text, revision, preview } = draft;
+  if (!preview || preview.problem) return;
   const answer = await confirm({ title: t('rules.save.title'), text: summary(preview).text, action: t('rules.save'), count: preview.affected });
   if (!answer) return;
   await act(

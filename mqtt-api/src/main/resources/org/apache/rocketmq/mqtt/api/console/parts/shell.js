@@ -5,6 +5,7 @@ import { requests } from '../core/api.js';
 import { offers, scope } from '../core/contract.js';
 import { page, reload, togglePause } from '../core/page.js';
 import { THEMES, currentTheme, prefer } from '../core/preferences.js';
+import { manualLink } from '../core/prose.js';
 import { go, link, replace } from '../core/route.js';
 import { LANGUAGES, currentLanguage, t, word } from '../core/texts.js';
 import { icon } from './icons.js';
@@ -14,13 +15,40 @@ import { problemBox } from './verdict.js';
 
 /** The sections, and in them each view with an operation that it cannot do without. */
 const NAVIGATION = {
-  system: { overview: 'self', trouble: 'topBehind', cluster: 'cluster', tenants: 'tenants' },
-  traffic: { clients: 'clients', groups: 'groups', queues: 'listQueues', topics: 'topics', pending: 'listDelayed', forwards: 'listForwards', bridges: 'listForwards', traces: 'traces', publish: 'publish' },
+  system: { overview: 'self', connect: 'endpoints', trouble: 'topBehind', cluster: 'cluster', tenants: 'tenants' },
+  traffic: { clients: 'clients', subscriptions: 'listSubscriptions', topics: 'topics', retained: 'retained', groups: 'groups', queues: 'listQueues', pending: 'listDelayed', forwards: 'listForwards', bridges: 'listForwards', traces: 'traces', publish: 'publish' },
   access: { rules: 'rules', users: 'users', quotas: 'quotas', bans: 'bans', operators: 'operators', tokens: 'tokens', setup: 'listeners', audit: 'audit' },
 };
 
 /** Views that are reached from another one. */
 const PARENTS = { client: 'clients', messages: 'clients', group: 'groups', queue: 'queues', forward: 'forwards', bridge: 'bridges', message: 'topics', tenant: 'tenants' };
+
+/** The page of the manual for each entry of the navigation. */
+const PAGES = {
+  audit: 'docs/reference/api.md#audit-log',
+  bans: 'docs/reference/api.md#tasks',
+  bridges: 'docs/guides/bridge.md',
+  clients: 'docs/operation/troubleshooting.md',
+  cluster: 'docs/operation/operation.md',
+  connect: 'docs/guides/access.md',
+  forwards: 'docs/guides/forwarding.md',
+  groups: 'docs/guides/shared-subscriptions.md',
+  operators: 'docs/operation/operators.md',
+  pending: 'docs/guides/delayed-messages.md',
+  publish: 'docs/guides/messages.md',
+  queues: 'docs/guides/amqp.md',
+  quotas: 'docs/guides/quotas.md',
+  retained: 'docs/guides/messages.md#sessions-retained-messages-and-wills',
+  rules: 'docs/guides/authorization.md',
+  setup: 'docs/reference/configuration.md',
+  subscriptions: 'docs/guides/server-subscriptions.md',
+  tenants: 'docs/guides/tenants.md',
+  tokens: 'docs/reference/api.md#tokens',
+  topics: 'docs/guides/messages.md#topics',
+  traces: 'docs/reference/api.md#traces',
+  trouble: 'docs/operation/troubleshooting.md',
+  users: 'docs/guides/access-in-a-cluster.md',
+};
 
 /** @param {{user: {name: string, role: string, via?: string}, redraw: () => void, signOut: () => void}} session */
 export function shell(session) {
@@ -47,12 +75,7 @@ export function shell(session) {
     <main tabindex="-1" aria-busy=${String(page.data === undefined && !page.problem && page.view !== undefined)}>
       <div class="heading">
         <h1>${title}</h1>
-        ${page.view?.every
-          ? html`<button class="quiet" @click=${togglePause} aria-pressed=${String(page.isPaused)}>
-              ${page.isPaused ? t('page.continue') : t('page.pause')}
-            </button>`
-          : html`<button class="quiet" @click=${reload}>${t('page.reload')}</button>`}
-        ${page.view?.tools?.(page.params)}
+        ${page.name === 'manual' ? nothing : commonTools()} ${page.view?.tools?.(page.params)}
       </div>
       ${page.problem ? problemBox(page.problem) : nothing}
       ${page.data !== undefined ? page.view?.render(page.data, page.params) : page.problem || !page.view ? nothing : html`<p class="muted">${t('page.loading')}</p>`}
@@ -60,6 +83,14 @@ export function shell(session) {
     <footer>${curlCommands()}</footer>
     ${notice()}
   `;
+}
+
+function commonTools() {
+  const path = PAGES[PARENTS[page.name] ?? page.name] ?? 'docs/operation/console.md';
+  return html`<a class="button quiet" href=${manualLink(path)}>${t('manual')}</a>
+    ${page.view?.every
+      ? html`<button class="quiet" @click=${togglePause} aria-pressed=${String(page.isPaused)}>${page.isPaused ? t('page.continue') : t('page.pause')}</button>`
+      : html`<button class="quiet" @click=${reload}>${t('page.reload')}</button>`}`;
 }
 
 /** @param {string} name @param {Record<string, string>} views */

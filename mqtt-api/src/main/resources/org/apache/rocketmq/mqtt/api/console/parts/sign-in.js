@@ -4,6 +4,7 @@ import { Problem, connect, waysToSignIn } from '../core/api.js';
 import { askAgain, goToProvider } from '../core/provider.js';
 import { t } from '../core/texts.js';
 import { preferences } from './shell.js';
+import { note } from './table.js';
 import { problemBox, problemText } from './verdict.js';
 
 /**
@@ -82,4 +83,4 @@ const tokenForm = (submit, isFirst) =>
       <label>${t('signIn.token')} <input type="password" name="token" required ?autofocus=${isFirst} autocomplete="current-password" /></label>
       <button class=${isFirst ? 'primary' : ''}>${t('signIn.submit')}</button>
     </form>
-    <p class="muted">${t('signIn.help')}</p>`;
+    ${note(t('signIn.help'))}`;

@@ -7,6 +7,7 @@ import { visible } from '../core/format.js';
 import { rich, t } from '../core/texts.js';
 import { confirm } from './confirm.js';
 import { act } from './notice.js';
+import { note } from './table.js';
 
 /** @param {string} id Of the client, which need not exist. */
 export function subscribeForm(id) {
@@ -28,7 +29,7 @@ export function subscribeForm(id) {
       <label>QoS <select name="qos">${[1, 0, 2].map((qos) => html`<option>${qos}</option>`)}</select></label>
       <button>${t('subscriptions.add')}</button>
     </form>
-    <p class="muted">${t('subscriptions.help')}</p>`;
+    ${note(t('subscriptions.help'))}`;
 }
 
 /** @param {string} id @param {string} filter */

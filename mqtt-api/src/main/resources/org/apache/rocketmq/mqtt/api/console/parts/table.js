@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html, nothing } from '../lit/lit-html.js';
+import { prose } from '../core/prose.js';
 import { link } from '../core/route.js';
 import { t } from '../core/texts.js';
 
@@ -12,7 +13,7 @@ import { t } from '../core/texts.js';
 
 /** @param {{caption: unknown, columns: Column[], items: any[], empty: unknown}} options */
 export function table({ caption, columns, items, empty }) {
-  if (items.length === 0) return html`<p class="empty">${empty}</p>`;
+  if (items.length === 0) return html`<p class="empty">${prose(empty)}</p>`;
   return html`<div class="scroll">
     <table>
       <caption>
@@ -29,6 +30,9 @@ export function table({ caption, columns, items, empty }) {
     </table>
   </div>`;
 }
+
+/** A remark below a table or a form. @param {unknown} text */
+export const note = (text) => html`<p class="muted">${prose(text)}</p>`;
 
 /**
  * The way to the next page; "back" of the browser leads to the former one.

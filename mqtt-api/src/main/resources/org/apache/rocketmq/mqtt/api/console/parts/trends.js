@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The figures of the cluster: each with its present value, its change and its chart. */
 import { html, nothing } from '../lit/lit-html.js';
-import { compact, moment, number, visible } from '../core/format.js';
+import { compact, gatewayName, moment, number } from '../core/format.js';
 import { rich, t } from '../core/texts.js';
 import './chart.js';
 
@@ -82,7 +82,7 @@ export function markList({ marks }) {
       ${shown.map(
         ({ at, kind, gateway = '', from, to }) =>
           html`<li><span class="badge ${kind === 'drop' ? 'error' : 'away'}">${moment(at)}</span>
-            <p>${rich(`mark.${kind}`, { gateway: visible(gateway), from, to })}</p></li>`,
+            <p>${rich(`mark.${kind}`, { gateway: gatewayName(gateway), from, to })}</p></li>`,
       )}
     </ul>
   </section>`;

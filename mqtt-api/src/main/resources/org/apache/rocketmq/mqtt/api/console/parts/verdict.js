@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Judgements in words. Sign and word say the same as the colour. */
 import { html, nothing } from '../lit/lit-html.js';
-import { visible } from '../core/format.js';
+import { gatewayName } from '../core/format.js';
+import { prose } from '../core/prose.js';
 import { rich, t } from '../core/texts.js';
 
 /** @typedef {'ok' | 'warning' | 'error' | 'unknown'} Severity */
@@ -19,7 +20,7 @@ export function verdict(findings) {
     ${findings.map(
       ({ severity, text, advice }) => html`<div class=${severity}>
         <span class="sign" role="img" aria-label=${t(`severity.${severity}`)}>${SIGNS[severity]}</span>
-        <div><strong>${text}</strong>${advice ? html`<p>${advice}</p>` : nothing}</div>
+        <div><strong>${text}</strong>${advice ? html`<p>${prose(advice)}</p>` : nothing}</div>
       </div>`,
     )}
   </div>`;
@@ -46,7 +47,7 @@ export function unreachedNote(unreached) {
     ? verdict(
         unreached.map(({ gateway, reason }) => ({
           severity: 'unknown',
-          text: rich('unreached', { gateway: visible(gateway) }),
+          text: rich('unreached', { gateway: gatewayName(gateway) }),
           advice: reason,
         })),
       )

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html, nothing } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
-import { moment, visible } from '../core/format.js';
+import { gatewayName, moment, visible } from '../core/format.js';
 import { go, link } from '../core/route.js';
 import { t, word } from '../core/texts.js';
 import { pager, table } from '../parts/table.js';
@@ -27,7 +27,7 @@ export const audit = {
         { label: t('reason'), cell: ({ reason = '' }) => visible(reason) },
         { label: t('audit.result'), kind: 'number', cell: ({ result }) => result },
         { label: t('address'), kind: 'wide', cell: ({ address }) => address },
-        { label: t('gateway'), kind: 'wide', cell: ({ gateway }) => gateway },
+        { label: t('gateway'), kind: 'wide', cell: ({ gateway }) => gatewayName(gateway) },
       ],
     })}
     ${pager('audit', params, next)} ${unreachedNote(unreached)}

@@ -2,14 +2,15 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
 import { offers } from '../core/contract.js';
-
-import { ago, duration, moment, visible } from '../core/format.js';
+import { ago, duration, gatewayName, moment, number, size, visible } from '../core/format.js';
+import { prose } from '../core/prose.js';
 import { link, replace } from '../core/route.js';
 import { currentLanguage, t } from '../core/texts.js';
 import { clientActions } from '../parts/client-actions.js';
 import { deniedTable, eventTable, inflightTable, subscriptionTable } from '../parts/client-tables.js';
-import { clientState, isAmqp } from '../parts/clients.js';
+import { clientState, isAmqp, protocolOf, userOf } from '../parts/clients.js';
 import { deadLetterTable } from '../parts/dead-letters.js';
+import { figures } from '../parts/figures.js';
 import { queueOf } from '../parts/queues.js';
 import { subscribeForm } from '../parts/subscriptions.js';
 import { problemBox, unreachedNote, verdict } from '../parts/verdict.js';
@@ -42,6 +43,7 @@ export const client = {
     }
     return html`
       ${diagnosis.problem ? problemBox(diagnosis.problem) : verdict(diagnosis.items.map(withGroupLink))} ${unreachedNote(details.unreached)} ${clientActions(details.client)}
+      ${details.traffic ? trafficOf(details.traffic) : nothing}
       <div class="columns">
         <section class="box">
           <h2>${t('client.connection')}</h2>
@@ -55,11 +57,23 @@ export const client = {
   },
 };
 
+function trafficOf({ messagesIn, bytesIn, messagesOut, bytesOut, hasMoved }) {
+  return html`<section class="traffic">
+    <h2>${t(hasMoved ? 'traffic.moved' : 'traffic')}</h2>
+    ${figures([
+      { label: t('traffic.messagesIn'), value: number(messagesIn) },
+      { label: t('traffic.bytesIn'), value: size(bytesIn) },
+      { label: t('traffic.messagesOut'), value: number(messagesOut) },
+      { label: t('traffic.bytesOut'), value: size(bytesOut) },
+    ])}
+  </section>`;
+}
+
 const queueHint = () => html`<p class="muted">${t('client.amqp')} <a href=${link('queues')}>${t('nav.queues')}</a></p>`;
 
 function withGroupLink(finding) {
   const { group, advice } = finding;
-  return group ? { ...finding, advice: html`${advice} <a href=${link('group', { id: group })}>${t('group.open')}</a>` } : finding;
+  return group ? { ...finding, advice: html`${prose(advice)} <a href=${link('group', { id: group })}>${t('group.open')}</a>` } : finding;
 }
 
 /** A device without a stored session is unknown as soon as its connection ends, but its history tells why. */
@@ -76,10 +90,10 @@ function facts(one) {
     [t('state'), clientState(one)],
     [t('client.connectedAt'), connection && ago(connection.connectedAt)],
     [t('client.disconnectedAt'), disconnectedAt && ago(disconnectedAt)],
-    [t('gateway'), gateway],
+    [t('gateway'), gateway && gatewayName(gateway)],
     [t('address'), connection?.address],
-    [t('user'), connection?.user !== undefined && visible(connection.user)],
-    [t('client.protocol'), connection && (isAmqp(connection) ? connection.protocol : `MQTT ${connection.protocol}`)],
+    [t('user'), connection && [userOf(connection), connection.user === undefined ? html`<br /><small>${t('user.anonymous.why')}</small>` : nothing]],
+    [t('client.protocol'), connection && protocolOf(connection)],
     [t('client.keepAlive'), connection && (connection.keepAliveSeconds ? duration(connection.keepAliveSeconds) : t('client.keepAlive.none'))],
     [t('client.session'), persistent ? t('client.session.kept') : t('client.session.clean')],
     [t('client.expiresAt'), expiresAt && moment(expiresAt)],

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html, nothing } from '../lit/lit-html.js';
-import { call } from '../core/api.js';
-import { offers } from '../core/contract.js';
-import { visible } from '../core/format.js';
+import { call, settled } from '../core/api.js';
+import { offers, scope } from '../core/contract.js';
+import { number, visible } from '../core/format.js';
 import { redraw } from '../core/page.js';
 import { go, link } from '../core/route.js';
 import { rich, t } from '../core/texts.js';
 import { clientTable } from '../parts/clients.js';
 import { disconnectAll, disconnectSelected } from '../parts/disconnect.js';
+import { figures } from '../parts/figures.js';
 import { pager } from '../parts/table.js';
 import { unreachedNote } from '../parts/verdict.js';
 
@@ -25,11 +26,16 @@ function select(id) {
 /** @type {import('../core/page.js').View} */
 export const clients = {
   title: () => t('nav.clients'),
-  load(params, signal) {
+  async load(params, signal) {
     selected.clear();
-    return call('clients', params, { signal });
+    const [page, totals] = await Promise.all([call('clients', params, { signal }), loadTotals(signal)]);
+    return { ...page, totals };
   },
-  render: ({ items, next, unreached, covers }, params) => html`
+  render: ({ items, next, unreached, covers, totals }, params) => html`
+    ${figures([
+      { label: t('trend.connections'), value: number(totals.connected) },
+      { label: t('figure.sessions'), value: number(totals.sessions) },
+    ])}
     ${filterForm(params)} ${unreachedNote(unreached)}
     ${clientTable({
       items,
@@ -51,6 +57,14 @@ export const clients = {
       : nothing}
   `,
 };
+
+/** The metadata counts for the cluster, and for each tenant. @param {AbortSignal} signal */
+async function loadTotals(signal) {
+  if (!scope.tenant) return settled(call('overview', {}, { signal }));
+  const { quotas = [] } = await settled(call('tenant', { name: scope.tenant }, { signal }));
+  const used = (kind) => quotas.find((quota) => quota.kind === kind)?.used;
+  return { connected: used('connections'), sessions: used('sessions') };
+}
 
 /** @param {{connected: boolean, away: number, uncounted: number}} covers @param {string} [next] */
 function coverageNote({ connected, away, uncounted }, next) {

@@ -3,6 +3,7 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
 import { duration, number, visible } from '../core/format.js';
+import { prose } from '../core/prose.js';
 import { t, word } from '../core/texts.js';
 import { brokerTable } from '../parts/brokers.js';
 import { frontTable } from '../parts/fronts.js';
@@ -10,6 +11,9 @@ import { gatewayTable } from '../parts/gateways.js';
 import { findingsOf, isHeard, symptomsOf } from '../parts/problems.js';
 import { table } from '../parts/table.js';
 import { verdict } from '../parts/verdict.js';
+
+/** The address of the metadata within a single gateway, which has no port for it. */
+const ALONE = 'alone';
 
 /** @type {import('../core/page.js').View} */
 export const cluster = {
@@ -49,7 +53,7 @@ function findingTable(items) {
       { label: t('broker'), cell: ({ broker }) => visible(broker) },
       { label: t('state'), cell: ({ severity }) => html`<span class="state ${severity === 'error' ? 'error' : 'away'}">${word('checkSeverity', severity)}</span>` },
       { label: t('check.setting'), cell: ({ key, found, expected }) => html`<code class="id">${key}=${found}</code><br /><small>${t('check.expected', { expected })}</small>` },
-      { label: t('check.meaning'), kind: 'wide', cell: ({ meaning }) => html`<span lang="en">${meaning}</span>` },
+      { label: t('check.meaning'), kind: 'wide', cell: ({ meaning }) => html`<span lang="en">${prose(meaning)}</span>` },
     ],
   });
 }
@@ -60,7 +64,7 @@ function memberTable(items = []) {
     empty: t('trouble.metadata'),
     items,
     columns: [
-      { label: t('address'), cell: ({ address }) => address },
+      { label: t('address'), cell: ({ address }) => (address === ALONE ? t('members.alone') : address) },
       { label: t('members.role'), cell: ({ role }) => word('memberRole', role.split(', ')[0].toLowerCase()) },
       { label: t('state'), cell: memberState },
     ],
@@ -85,6 +89,6 @@ function webhookBox(webhook) {
     <h2>${t('webhook')}</h2>
     ${rows
       ? html`<dl class="facts">${rows.filter(([, value]) => value).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`
-      : html`<p class="calm">${t('webhook.none')}</p>`}
+      : html`<p class="calm">${prose(t('webhook.none'))}</p>`}
   </section>`;
 }

@@ -3,7 +3,7 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
 import { offers } from '../core/contract.js';
-import { counted, duration, number, secondsSince, visible } from '../core/format.js';
+import { counted, duration, gatewayName, number, secondsSince, visible } from '../core/format.js';
 import { go, link, replace } from '../core/route.js';
 import { t } from '../core/texts.js';
 import { bridgeFacts, bridgeForm, filterLines } from '../parts/bridges.js';
@@ -58,7 +58,7 @@ const httpFacts = ({ mode, batchSize, maxRequests, isSigned, hasToken }) => [
 ];
 
 function facts(one) {
-  const rows = [['URL', visible(one.url)], [t('filter'), filterLines(one)], ...(one.bridge ? bridgeFacts : httpFacts)(one), [t('gateway'), one.gateway ?? '–']];
+  const rows = [['URL', visible(one.url)], [t('filter'), filterLines(one)], ...(one.bridge ? bridgeFacts : httpFacts)(one), [t('gateway'), one.gateway ? gatewayName(one.gateway) : '–']];
   return html`<dl class="facts">${rows.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
 }
 

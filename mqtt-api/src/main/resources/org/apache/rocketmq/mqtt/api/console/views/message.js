@@ -3,6 +3,7 @@ import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
 import { offers } from '../core/contract.js';
 import { moment, size, visible } from '../core/format.js';
+import { redraw } from '../core/page.js';
 import { go, link } from '../core/route.js';
 import { rich, t, word } from '../core/texts.js';
 import { cancelButton } from '../parts/delayed.js';
@@ -24,6 +25,7 @@ export const message = {
     ]);
     const delayed = stored.problem?.status === 404 ? await settled(call('showDelayed', { id }, { signal })) : {};
     if (delayed.dueAt) return { delayed };
+    if (stored.message) findRocketMqTopic(stored);
     return { stored, receipts, delivery, receivers: stored.message && !client ? await candidates(stored.message.topic, signal) : [] };
   },
   render: ({ delayed, stored, receipts, delivery, receivers }, { id, client }) => delayed ? waiting(delayed) : html`
@@ -36,6 +38,14 @@ export const message = {
     ${receiptTable(receipts)} ${stored.problem ? problemBox(stored.problem) : details(stored)}
   `,
 };
+
+/** The id names the topic that was meant. Only a search tells which one has the message; the page does not wait for it. */
+async function findRocketMqTopic(stored) {
+  const after = new Date(Date.parse(stored.storedAt) + 1).toISOString();
+  const { items = [] } = await settled(call('messages', { topic: stored.message.topic, after, limit: 1 }));
+  stored.rocketMqTopic = items[0]?.rocketMqTopic;
+  redraw();
+}
 
 function waiting(delayed) {
   return html`
@@ -74,11 +84,12 @@ function question(id, client = '') {
   </form>`;
 }
 
-function details({ id, broker, storedAt, retain, message: content }) {
+function details({ id, broker, rocketMqTopic, storedAt, retain, message: content }) {
   const { topic, qos, publisher, payloadBytes, contentType, responseTopic, correlationData, expiresAt, userProperties = [] } = content;
   const rows = [
     [t('message.id'), visible(id)],
     [t('topic'), html`<a href=${link('topics', { topic })}>${visible(topic)}</a>`],
+    [t('rocketMqTopic'), rocketMqTopic && html`<code>${rocketMqTopic}</code>`],
     [t('message.publisher'), publisher ? html`<a href=${link('client', { id: publisher })}>${visible(publisher)}</a>` : t('message.backend')],
     [t('message.storedAt'), storedAt && html`${moment(storedAt)} ${broker}`],
     ['QoS', `${qos}${retain ? `, ${t('message.retain')}` : ''}`],

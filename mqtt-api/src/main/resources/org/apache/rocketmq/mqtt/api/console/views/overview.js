@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
-import { number } from '../core/format.js';
+import { counted, number } from '../core/format.js';
+import { redraw } from '../core/page.js';
 import { link } from '../core/route.js';
 import { t } from '../core/texts.js';
 import { attentionCard, loadAttention } from '../parts/attention.js';
@@ -12,6 +13,7 @@ import { problemBox, verdict } from '../parts/verdict.js';
 
 /** The last point is the present value for so long. */
 const FRESH_MILLIS = 60000;
+const PATIENCE_MILLIS = 200;
 
 /** @type {import('../core/page.js').View} */
 export const overview = {
@@ -34,11 +36,11 @@ export const overview = {
     ]);
     const last = hour.items?.at(-1);
     const now = { ...(last && Date.now() - Date.parse(last.at) < FRESH_MILLIS ? last : {}), connections: connections(state) };
-    return { state, cluster, lists, charts: longer ?? hour, now, admitted: admittedPerSecond(state) };
+    return { state, cluster, absent: await loadAbsent(), lists, charts: longer ?? hour, now, admitted: admittedPerSecond(state) };
   },
 
-  render: ({ state, cluster, lists, charts, now, admitted }) => html`
-    <div class="summary">${verdict(findings(state, lists))} ${figures([...admission(state, admitted), ...parts(state, cluster)])}</div>
+  render: ({ state, cluster, absent, lists, charts, now, admitted }) => html`
+    <div class="summary">${verdict(findings(state, lists))} ${figures([...admission(state, admitted), ...parts(state, cluster), waitingForAbsent(absent)])}</div>
     <div class="board">
       ${charts.problem ? problemBox(charts.problem) : trends(charts, now)}
       <div class="side">${attentionCard(lists)} ${charts.problem ? nothing : markList(charts)}</div>
@@ -48,6 +50,23 @@ export const overview = {
 
 /** As in the chart: the metadata also counts the sessions of shared groups. */
 const connections = ({ gateways }) => gateways.reduce((sum, gateway) => sum + (gateway.connections ?? 0), 0);
+
+/** The latest count, and the request for the next one. */
+const absent = { count: {}, counting: undefined };
+
+/** A count asks the brokers, and the overview is needed most while they do not answer. So it does not wait long. */
+async function loadAbsent() {
+  absent.counting ??= settled(call('absentBacklog')).then((count) => {
+    Object.assign(absent, { count, counting: undefined });
+    redraw();
+  });
+  await Promise.race([absent.counting, new Promise((resume) => setTimeout(resume, PATIENCE_MILLIS))]);
+  return absent;
+}
+
+function waitingForAbsent({ count: { behind, behindBound } }) {
+  return { label: t('figure.absent'), href: link('clients', { state: 'away', sort: 'behind' }), value: counted(behind, behindBound) };
+}
 
 /** What each gateway had accepted at the last load. */
 let before = { at: 0, accepted: new Map() };
@@ -88,8 +107,6 @@ function parts({ gateways, fronts = [], sessions, retained }, { brokers, members
     store ? count(t('store'), [store], ({ problem }) => !problem) : count(t('brokers'), brokers, ({ state }) => state === 'ok'),
     count(t('members'), members, (member) => isHeard(member) && symptomsOf(member).length === 0),
     { label: t('figure.sessions'), href: link('clients'), value: number(sessions) },
-    { label: t('figure.retained'), href: link('topics', { topic: '#' }), value: number(retained) },
+    { label: t('figure.retained'), href: link('retained'), value: number(retained) },
   ];
 }
-
-

@@ -2,7 +2,7 @@
 /** What is not finished yet: delayed messages, awaited receipts and replays. */
 import { html, nothing } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
-import { moment, number, size, visible } from '../core/format.js';
+import { gatewayName, moment, number, size, visible } from '../core/format.js';
 import { go, link } from '../core/route.js';
 import { t } from '../core/texts.js';
 import { topicLink } from '../parts/client-tables.js';
@@ -89,7 +89,7 @@ function replayColumns() {
     { label: t('state'), cell: replayState },
     { label: t('trend.messages'), kind: 'wide number', cell: ({ messages }) => number(messages) },
     { label: t('replays.storedAt'), kind: 'wide', cell: ({ storedAt }) => moment(storedAt) },
-    { label: t('gateway'), kind: 'wide', cell: ({ gateway }) => gateway },
+    { label: t('gateway'), kind: 'wide', cell: ({ gateway }) => gatewayName(gateway) },
   ];
 }
 

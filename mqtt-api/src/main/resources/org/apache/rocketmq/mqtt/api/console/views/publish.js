@@ -50,6 +50,16 @@ const publishForm = (client, topic) =>
       <label>${t('publish.timeout')} <input name="timeoutSeconds" type="number" min="1" max="300" value="10" disabled /></label>
       <label class="check"><input type="checkbox" name="receipt" /> ${t('publish.receipt')}</label>
     </div>
+    <details>
+      <summary>${t('publish.properties')}</summary>
+      <div class="filters">
+        <label>${t('message.contentType')} <input name="contentType" placeholder="application/json" autocomplete="off" /></label>
+        <label>${t('publish.expiry')} <input name="expirySeconds" type="number" min="1" max="4294967295" /></label>
+        <label>${t('message.responseTopic')} <input name="responseTopic" autocomplete="off" /></label>
+        <label>${t('message.correlationData')} <input name="correlationData" autocomplete="off" /></label>
+        <label class="long">${t('publish.userProperties')} <textarea name="userProperties" rows="2" spellcheck="false" placeholder="unit=celsius"></textarea></label>
+      </div>
+    </details>
     <div class="filters">
       <label>QoS <select name="qos">${[1, 0, 2].map((qos) => html`<option>${qos}</option>`)}</select></label>
       ${client ? nothing : html`<label class="check"><input type="checkbox" name="retain" /> ${t('publish.retain')}</label>`}
@@ -60,9 +70,9 @@ const publishForm = (client, topic) =>
 /** @param {SubmitEvent} event */
 async function submit(event) {
   event.preventDefault();
-  const { qos, retain, receipt, delaySeconds, wait, timeoutSeconds, ...rest } = Object.fromEntries(new FormData(/** @type {HTMLFormElement} */ (event.target)));
+  const { qos, retain, receipt, delaySeconds, wait, timeoutSeconds, client, topic, payload, ...properties } = Object.fromEntries(new FormData(/** @type {HTMLFormElement} */ (event.target)));
   const delay = Number(delaySeconds ?? 0) || undefined;
-  const body = { ...rest, qos: Number(qos), retain: retain === 'on', receipt: receipt ? 'true' : undefined, delaySeconds: delay };
+  const body = { client, topic, payload, ...propertiesOf(properties), qos: Number(qos), retain: retain === 'on', receipt: receipt ? 'true' : undefined, delaySeconds: delay };
   // If the gateway receives the request twice, it stores the message once.
   const headers = { 'Idempotency-Key': `console-${Date.now()}-${Math.random()}` };
   const own = (last = { address: location.hash, isWaiting: Boolean(wait) });
@@ -75,6 +85,16 @@ async function submit(event) {
       return { text: delay ? rich('publish.delayed', { id }) : rich('publish.done', { id }) };
     },
   );
+}
+
+/** Leaves out the empty fields. @param {Record<string, any>} fields */
+function propertiesOf({ expirySeconds, userProperties, ...texts }) {
+  const pairs = userProperties.split(/\r?\n/).filter(Boolean).map((line) => line.split(/=(.*)/s));
+  return {
+    ...Object.fromEntries(Object.entries(texts).filter(([, value]) => value)),
+    expirySeconds: Number(expirySeconds) || undefined,
+    userProperties: pairs.length ? pairs.map(([name, value = '']) => ({ name, value })) : undefined,
+  };
 }
 
 /** A delayed message cannot be waited for, and the time limit belongs to a wait. */

@@ -3,7 +3,7 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
 import { offers } from '../core/contract.js';
-import { counted, duration, number, visible } from '../core/format.js';
+import { counted, duration, gatewayName, number, visible } from '../core/format.js';
 import { go, link } from '../core/route.js';
 import { t } from '../core/texts.js';
 import { memberTable } from '../parts/clients.js';
@@ -65,7 +65,7 @@ function facts(one) {
     ['x-delivery-limit', limit(one.deliveryLimit)],
     ['x-max-priority', limit(one.maxPriority)],
     ['x-single-active-consumer', one.hasSingleActiveConsumer && t('yes')],
-    [t('gateway'), one.gateway],
+    [t('gateway'), one.gateway && gatewayName(one.gateway)],
   ];
   return html`<dl class="facts">${rows.filter(([, value]) => value).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
 }

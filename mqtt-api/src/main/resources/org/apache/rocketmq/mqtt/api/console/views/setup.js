@@ -3,10 +3,11 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
 import { offers } from '../core/contract.js';
-import { duration, moment, visible } from '../core/format.js';
+import { duration, gatewayName, moment, visible } from '../core/format.js';
+import { prose } from '../core/prose.js';
 import { link } from '../core/route.js';
 import { t, word } from '../core/texts.js';
-import { table } from '../parts/table.js';
+import { note, table } from '../parts/table.js';
 
 const SOON_SECONDS = 14 * 86400;
 
@@ -25,7 +26,7 @@ export const setup = {
 
   render: ({ names, gateway, authentication, listeners, certificates, settings }, params) => html`
     <nav class="tabs" aria-label=${t('overview.gateways')}>
-      ${names.map((name) => html`<a href=${link('setup', { gateway: name })} aria-current=${name === gateway ? 'page' : nothing}>${name}</a>`)}
+      ${names.map((name) => html`<a href=${link('setup', { gateway: name })} aria-current=${name === gateway ? 'page' : nothing}>${gatewayName(name)}</a>`)}
     </nav>
     ${table({
       caption: t('listeners'),
@@ -49,7 +50,7 @@ export const setup = {
         { label: t('certificates.file'), kind: 'wide', cell: ({ use, file }) => html`${use}<br /><small>${visible(file)}</small>` },
       ],
     })}
-    ${settings ? settingTable(settings.items, params) : nothing}
+    ${note(t('settings.change'))} ${settings ? settingTable(settings.items, params) : nothing}
   `,
 };
 
@@ -60,6 +61,9 @@ function expiry({ expiresAt }) {
   return html`<span class="state ${severity}">${text}</span><br /><small>${moment(expiresAt)}</small>`;
 }
 
+/** A line ends only between the items of a list, unless an item is too long for a column. */
+const valueOf = (value) => value.split(/(?<=[,;])/).map((item) => html`<code class=${item.length < 32 ? 'item' : ''}>${visible(item)}</code>`);
+
 function settingTable(items, params) {
   const showsAll = params.all === 'true';
   return html`
@@ -69,9 +73,9 @@ function settingTable(items, params) {
       items: items.filter(({ source }) => showsAll || source !== 'default'),
       columns: [
         { label: t('settings.key'), cell: ({ key }) => html`<code>${key}</code>` },
-        { label: t('settings.value'), cell: ({ value }) => visible(value) },
+        { label: t('settings.value'), cell: ({ value }) => valueOf(value) },
         { label: t('settings.source'), kind: 'wide', cell: ({ source }) => word('source', source) },
-        { label: t('check.meaning'), kind: 'wide', cell: ({ description }) => html`<small lang="en">${description.replaceAll('`', '')}</small>` },
+        { label: t('check.meaning'), kind: 'wide', cell: ({ description }) => html`<small lang="en">${description.split('`').map((part, i) => (i % 2 ? html`<code>${part}</code>` : prose(part)))}</small>` },
       ],
     })}
     <p class="actions"><a class="button" href=${link('setup', { ...params, all: !showsAll })}>${t(showsAll ? 'settings.set' : 'settings.all')}</a></p>

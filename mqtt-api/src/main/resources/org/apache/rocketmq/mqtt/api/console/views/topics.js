@@ -1,25 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The tree of topics; for one of them its messages, who receives them, and what is retained. */
+/** The tree of topics; for a topic its messages, who receives them, and what is retained; for a filter, its flow. */
 import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
 import { offers } from '../core/contract.js';
-import { visible } from '../core/format.js';
+import { gatewayName, visible } from '../core/format.js';
 import { redraw } from '../core/page.js';
-import { currentRoute, go, link } from '../core/route.js';
+import { currentRoute, go, isFilter, link } from '../core/route.js';
 import { rich, t } from '../core/texts.js';
+import { filterLink } from '../parts/client-tables.js';
+import { flowOf, loadFlow } from '../parts/flow.js';
 import { loadMessages, messageList } from '../parts/messages.js';
-import { retainedMessage, retainedTable } from '../parts/retained.js';
-import { pager, table } from '../parts/table.js';
+import { retainedMessage } from '../parts/retained.js';
+import { table } from '../parts/table.js';
 import { loadTree, topicTree } from '../parts/topic-tree.js';
 import { problemBox, unreachedNote } from '../parts/verdict.js';
 
-const isFilter = (topic) => /(^|\/)(\+|#)(\/|$)/.test(topic);
-
 /** @type {import('../core/page.js').View} */
 export const topics = {
-  /** The messages of a topic are searched in the brokers, so only the tree is loaded again by itself. */
+  /** The messages of a topic are searched in the brokers, so they are not loaded again by themselves. */
   get every() {
-    return currentRoute().params.topic ? undefined : 5000;
+    const { topic } = currentRoute().params;
+    return !topic ? 5000 : isFilter(topic) ? 2000 : undefined;
   },
   title: () => t('nav.topics'),
 
@@ -34,9 +35,9 @@ export const topics = {
   `,
 };
 
-async function loadDetails({ topic, after, before, deleted }, signal) {
+async function loadDetails({ topic, before, deleted }, signal) {
   const ask = (operation, params) => (offers(operation) ? settled(call(operation, params, { signal })) : undefined);
-  if (isFilter(topic)) return { retained: await ask('retained', { filter: topic, after }) };
+  if (isFilter(topic)) return loadFlow(topic, signal);
   const [below, latest, subscribers, message] = await Promise.all([
     ask('topics', { prefix: `${topic}/`, limit: 1 }),
     loadMessages('messages', { topic, after: before }),
@@ -48,11 +49,14 @@ async function loadDetails({ topic, after, before, deleted }, signal) {
   return { isBranch: below?.items?.length > 0, latest, subscribers, message, deleted: isDeleted ? await ask('deletedRetained', { topic }) : undefined };
 }
 
-function detailsOf({ retained, isBranch, latest, subscribers, message, deleted }, params) {
-  if (retained) return retained.problem ? problemBox(retained.problem) : html`${retainedTable(retained.items)} ${pager('topics', params, retained.next)}`;
+function detailsOf(details, params) {
+  if (details.flow) return flowOf(details, params.topic);
+  const { isBranch, latest, subscribers, message, deleted } = details;
+  const stores = [...new Set(latest.page?.items?.map(({ rocketMqTopic }) => rocketMqTopic))].filter(Boolean);
   return html`
     <h2>${visible(params.topic)}</h2>
-    ${isBranch ? html`<p class="muted">${t('topics.branch')}</p>` : nothing}
+    ${stores.length ? html`<p>${t('rocketMqTopic')} ${stores.map((name) => html`<code class="tag">${name}</code> `)}</p>` : nothing}
+    ${isBranch ? html`<p class="muted">${rich('topics.branch', { filter: filterLink({ filter: `${params.topic}/#` }) })}</p>` : nothing}
     ${messageList(latest, 'topics', params)} ${subscribers ? subscriberTable(subscribers, params.topic) : nothing}
     ${message ? retainedMessage(message, deleted, params.topic) : nothing}
   `;
@@ -81,10 +85,10 @@ function subscriberTable(page, topic) {
         { label: t('client'), cell: ({ client }) => html`<a href=${link('client', { id: client })}>${visible(client)}</a>` },
         { label: t('filter'), cell: ({ filter }) => visible(filter) },
         { label: 'QoS', kind: 'number', cell: ({ qos }) => qos },
-        { label: t('gateway'), kind: 'wide', cell: ({ gateway }) => gateway },
+        { label: t('gateway'), kind: 'wide', cell: ({ gateway }) => gatewayName(gateway) },
       ],
     })}
-    ${isComplete ? nothing : html`<p class="muted">${t('subscribers.more')}</p>`}
+    <p><a href=${link('subscriptions', { filter: topic })}>${t(isComplete ? 'subscribers.all' : 'subscribers.more')}</a></p>
     ${filters.length ? html`<p class="muted">${t('subscribers.filters')} ${filters.map((one, i) => [i ? ', ' : '', visible(one)])}</p>` : nothing}
     ${unreachedNote(unreached)}
   `;

@@ -3,7 +3,7 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
 import { offers } from '../core/contract.js';
-import { moment, number, visible } from '../core/format.js';
+import { gatewayName, moment, number, visible } from '../core/format.js';
 import { go, link } from '../core/route.js';
 import { t, word } from '../core/texts.js';
 import { confirm } from '../parts/confirm.js';
@@ -95,7 +95,7 @@ function steps({ trace, items, next, unreached }, params) {
         { label: 'QoS', kind: 'wide number', cell: ({ qos }) => qos },
         { label: t('traces.packet'), kind: 'wide number', cell: ({ packetId }) => packetId },
         { label: t('traces.details'), cell: stepDetails },
-        { label: t('gateway'), kind: 'wide', cell: ({ gateway }) => gateway },
+        { label: t('gateway'), kind: 'wide', cell: ({ gateway }) => gatewayName(gateway) },
       ],
     })}
     ${pager('traces', params, next)} ${unreachedNote(unreached)}

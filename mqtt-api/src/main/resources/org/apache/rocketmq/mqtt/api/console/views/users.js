@@ -2,7 +2,9 @@
 /** The users in the metadata and in the files of the gateways. */
 import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
+import { scope } from '../core/contract.js';
 import { visible } from '../core/format.js';
+import { prose } from '../core/prose.js';
 import { go, link } from '../core/route.js';
 import { t } from '../core/texts.js';
 import { confirm } from '../parts/confirm.js';
@@ -16,7 +18,7 @@ export const users = {
   load: ({ prefix, after }, signal) => settled(call('users', { prefix, after }, { signal })),
 
   render({ problem, items, next, unreached }, params) {
-    if (problem) return problem.status === 409 ? html`<p class="empty">${t('users.noFile')}</p>` : problemBox(problem);
+    if (problem) return problem.status === 409 ? html`<p class="empty">${prose(t(scope.isOwn ? 'users.noFile.tenant' : 'users.noFile'))}</p>` : problemBox(problem);
     return html`
       <form class="filters" @submit=${save}>
         <label>${t('tokens.name')} <input name="name" required autocomplete="off" /></label>
