@@ -29,7 +29,7 @@ final class OwnMeters {
 
     /** Fails while the gateway starts. */
     CompletionStage<Reading> read() {
-        long connections = ports.clients().get().count();
+        long connections = ports.insight().subscriptions().get().countClients();
         long now = host.millis();
         long due = backlogDueMillis.get();
         long pause = Math.max(LEAST_PAUSE_MILLIS, connections * 1_000 / SESSIONS_PER_SECOND);

@@ -148,7 +148,7 @@ final class ConsoleQuestionsTest {
                 .isEqualTo("car-of-" + tenant + " fleet/+/of-" + tenant + " boat-of-" + tenant + " fleet/#");
         browser.type("[name=filter]", "fleet#");
         browser.click("button", "Search");
-        browser.await("[role=status]", "expected: a topic or a topic filter");
+        browser.await("[role=status]", "# at index 5");
     }
 
     @ParameterizedTest

@@ -89,6 +89,11 @@ final class FakeSystem implements SystemSource, LocalSubscriptions {
     }
 
     @Override
+    public long countClients() {
+        return clients.count();
+    }
+
+    @Override
     public CompletionStage<List<Group>> groups(Predicate<String> isWanted) {
         return CompletableFuture.completedStage(
                 groups.stream().filter(each -> isWanted.test(each.id())).toList());

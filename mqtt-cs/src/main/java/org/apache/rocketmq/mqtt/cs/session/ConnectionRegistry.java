@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
@@ -35,6 +36,9 @@ public final class ConnectionRegistry {
 
     private final Host host;
     private final ConcurrentHashMap<ClientId, ConnectionSlot> slots = new ConcurrentHashMap<>();
+
+    /** The slots that have a channel. The others are sessions of groups, queues and forwards, or of an operator. */
+    private final AtomicInteger clients = new AtomicInteger();
 
     /** Closed connections until the store has finished their last messages, which {@code PendingRequests} limits. */
     private final ConcurrentNavigableMap<Claim, ConnectionSlot> storing =
@@ -231,6 +235,7 @@ public final class ConnectionRegistry {
             slot.connectedAtMillis = host.millis();
             slot.requestedAt = host.nanos();
         } while (previous == null ? slots.putIfAbsent(client, slot) != null : !slots.replace(client, previous, slot));
+        clients.addAndGet(clientsIn(slot) - clientsIn(previous));
         CompletionStage<Void> unused =
                 takeOver(previous, claim, new Successor("", previous == null ? "" : slot.address()), true);
         refuseOlder(claim);
@@ -251,7 +256,9 @@ public final class ConnectionRegistry {
             CompletionStage<Void> unused = last.thenRun(() -> storing.remove(slot.claim));
         }
         Runnable forget = () -> {
-            slots.remove(client, slot);
+            if (slots.remove(client, slot)) {
+                clients.addAndGet(-clientsIn(slot));
+            }
             slot.closed.complete(null);
         };
         if (slot.othersClosed.toCompletableFuture().isDone()) {
@@ -336,6 +343,14 @@ public final class ConnectionRegistry {
     /** The registered connections. Shows later changes. */
     Collection<ConnectionSlot> all() {
         return slots.values();
+    }
+
+    private static int clientsIn(@Nullable ConnectionSlot slot) {
+        return slot != null && slot.owner instanceof ChannelOwner ? 1 : 0;
+    }
+
+    int clients() {
+        return clients.get();
     }
 
     /** The number of registered connections. */

@@ -52,6 +52,11 @@ public final class SubscriptionSurvey implements LocalSubscriptions {
     }
 
     @Override
+    public long countClients() {
+        return node.registry().clients();
+    }
+
+    @Override
     public CompletionStage<List<Group>> groups(Predicate<String> isWanted) {
         return node.groups().describe(isWanted).thenApplyAsync(groups -> groups, node.survey().threads);
     }

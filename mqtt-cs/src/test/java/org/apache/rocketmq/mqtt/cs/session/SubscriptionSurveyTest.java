@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions.Traffic;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients.Subscriber;
@@ -45,6 +46,21 @@ final class SubscriptionSurveyTest {
         assertThat(found)
                 .map(each -> each.client() + " " + each.filter() + " " + each.qos().level())
                 .containsExactly("c x/1 1", "c x/2 0", "d x/1 1", "d x/2 0");
+    }
+
+    private long countClients() {
+        return gateway.survey(all -> CompletableFuture.completedStage(all.countClients()));
+    }
+
+    @Test
+    void aSharedGroupIsNoClient() {
+        gateway.connect("member").subscribe("$share/g/a", 1);
+        gateway.connect("c");
+        TestClient successor = gateway.connect("c");
+        assertThat(countClients()).isEqualTo(2);
+
+        successor.drop();
+        assertThat(countClients()).isEqualTo(1);
     }
 
     @Test

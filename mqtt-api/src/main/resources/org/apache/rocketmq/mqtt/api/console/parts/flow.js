@@ -8,8 +8,8 @@ import { link } from '../core/route.js';
 import { t } from '../core/texts.js';
 import { topicLink } from './client-tables.js';
 import { figures } from './figures.js';
-import { messagesOfFilter, receive } from './received.js';
-import { findRocketMqTopics, rocketMqTopicOf } from './rocketmq-topics.js';
+import { messageTable, receive, watchButton } from './received.js';
+import { findRocketMqTopics, rocketMqTopicLine, rocketMqTopicOf } from './rocketmq-topics.js';
 import { note, table } from './table.js';
 import { problemBox, unreachedNote } from './verdict.js';
 
@@ -28,16 +28,17 @@ export function flowOf({ flow, received }, filter) {
   const { messagesPerSecond, items, isComplete, unreached } = flow;
   return html`
     <h2>${visible(filter)}</h2>
-    ${unreachedNote(unreached)}
+    ${rocketMqTopicLine(items.map(({ topic }) => rocketMqTopicOf(topic)))} ${unreachedNote(unreached)}
     ${figures([
       { label: t('flow.rate'), value: compact(messagesPerSecond) },
       { label: t('flow.topics'), value: isComplete ? number(items.length) : t('flow.topics.more', { n: items.length }) },
     ])}
     <p class="actions">
+      ${offers('subscribe') ? watchButton(received, filter) : nothing}
       <a class="button" href=${link('subscriptions', { filter })}>${t('flow.subscribers')}</a>
       <a class="button" href=${link('retained', { filter })}>${t('retained')}</a>
     </p>
-    ${offers('subscribe') ? messagesOfFilter(received, filter) : nothing}
+    ${received?.filter === filter ? html`<div class="live">${messageTable(received)}</div>` : nothing}
     ${table({
       caption: t('flow.caption'),
       empty: t('flow.none'),
@@ -45,7 +46,7 @@ export function flowOf({ flow, received }, filter) {
       columns: [
         { label: t('topic'), cell: topicLink },
         { label: t('tree.rate'), kind: 'number', cell: (one) => compact(one.messagesPerSecond) },
-        { label: t('rocketMqTopic'), cell: ({ topic }) => rocketMqTopicOf(topic) },
+        { label: t('rocketMqTopic'), cell: ({ topic }) => html`<code class="id">${rocketMqTopicOf(topic)}</code>` },
       ],
     })}
     ${note(t('flow.help'))}

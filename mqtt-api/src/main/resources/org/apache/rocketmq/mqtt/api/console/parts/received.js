@@ -7,7 +7,7 @@ import { link } from '../core/route.js';
 import { rich, t } from '../core/texts.js';
 import { act } from './notice.js';
 import { payloadStart } from './payload.js';
-import { findRocketMqTopics, rocketMqTopicOf } from './rocketmq-topics.js';
+import { findRocketMqTopics, rocketMqTopicLine, rocketMqTopicOf } from './rocketmq-topics.js';
 import { table } from './table.js';
 
 const KEPT = 100;
@@ -71,21 +71,19 @@ export function receivedMessages(received, filter) {
       <button class="primary">${t('received.start')}</button>
       ${received && !received.hasEnded ? html`<button type="button" @click=${() => act(stop, () => undefined)}>${t('received.stop')}</button>` : nothing}
     </form>
-    ${received ? messageTable(received) : html`<p class="muted">${t('received.help')}</p>`}
+    ${received ? [rocketMqTopicLine(received.messages.map(({ message }) => rocketMqTopicOf(message.topic))), messageTable(received)] : html`<p class="muted">${t('received.help')}</p>`}
   `;
 }
 
-/** The same for a page that has its filter already. @param {Received | undefined} received @param {string} filter */
-export function messagesOfFilter(received, filter) {
-  const own = received?.filter === filter ? received : undefined;
-  const isRunning = own && !own.hasEnded;
+/** For a page that has its filter already. @param {Received | undefined} received @param {string} filter */
+export function watchButton(received, filter) {
+  const isRunning = received?.filter === filter && !received.hasEnded;
   const toggle = () => act(isRunning ? stop : () => start(filter), () => undefined);
-  return html`<p class="actions"><button class=${isRunning ? '' : 'primary'} @click=${toggle}>${t(isRunning ? 'received.stop' : 'received.watch')}</button></p>
-    ${own ? html`<div class="live">${messageTable(own)}</div>` : nothing}`;
+  return html`<button class=${isRunning ? '' : 'primary'} @click=${toggle}>${t(isRunning ? 'received.stop' : 'received.watch')}</button>`;
 }
 
 /** @param {Received} received */
-function messageTable({ filter, endsAt, hasEnded, notShown, messages }) {
+export function messageTable({ filter, endsAt, hasEnded, notShown, messages }) {
   const values = { filter: visible(filter), time: moment(endsAt) };
   return html`
     <p class="muted">
@@ -100,7 +98,6 @@ function messageTable({ filter, endsAt, hasEnded, notShown, messages }) {
         { label: t('message.storedAt'), kind: 'wide', cell: ({ storedAt }) => moment(storedAt) },
         { label: t('topic'), cell: ({ message: { topic } }) => html`<a href=${link('topics', { topic })}>${visible(topic)}</a>` },
         { label: t('message.payload'), cell: ({ message }) => payloadStart(message) },
-        { label: t('rocketMqTopic'), kind: 'wide', cell: ({ message }) => rocketMqTopicOf(message.topic) },
       ],
     })}
   `;

@@ -6,6 +6,7 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
 import { redraw } from '../core/page.js';
+import { t } from '../core/texts.js';
 
 /** Each answer costs a search in the brokers. */
 const MOST_LEVELS = 8;
@@ -35,7 +36,10 @@ export function findRocketMqTopics(topics) {
 }
 
 /** @param {string} topic */
-export function rocketMqTopicOf(topic) {
-  const name = known.get(levelOf(topic))?.name;
-  return name ? html`<code class="id">${name}</code>` : nothing;
+export const rocketMqTopicOf = (topic) => known.get(levelOf(topic))?.name;
+
+/** @param {(string | undefined)[]} names */
+export function rocketMqTopicLine(names) {
+  const all = [...new Set(names)].filter(Boolean);
+  return all.length ? html`<p>${t('rocketMqTopic')} ${all.map((name) => html`<code class="tag strong">${name}</code> `)}</p>` : nothing;
 }

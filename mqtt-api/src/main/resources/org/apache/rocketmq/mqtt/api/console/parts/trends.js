@@ -14,7 +14,7 @@ const TRENDS = [
   { name: 'connections', isLarge: true, series: [['connections', 'series-1']] },
   { name: 'messages', isLarge: true, unit: 'perSecond', series: [['received', 'series-2'], ['sent', 'series-3']] },
   { name: 'storeMillis', hasGaps: true, unit: 'millis', series: [['storeMillis', 'series-1']] },
-  { name: 'backlog', series: [['backlog', 'series-4']] },
+  { name: 'backlog', unit: 'atLeast', series: [['backlog', 'series-4']] },
   { name: 'discarded', unit: 'perSecond', series: [['discarded', 'series-5']] },
 ];
 

@@ -48,8 +48,8 @@ export const overview = {
   `,
 };
 
-/** As in the chart: the metadata also counts the sessions of shared groups. */
-const connections = ({ gateways }) => gateways.reduce((sum, gateway) => sum + (gateway.connections ?? 0), 0);
+/** Without the metadata, the gateways still know their clients. */
+const connections = ({ connected, gateways }) => connected ?? gateways.reduce((sum, gateway) => sum + (gateway.connections ?? 0), 0);
 
 /** The latest count, and the request for the next one. */
 const absent = { count: {}, counting: undefined };

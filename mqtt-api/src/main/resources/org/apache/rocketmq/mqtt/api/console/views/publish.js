@@ -57,7 +57,7 @@ const publishForm = (client, topic) =>
         <label>${t('publish.expiry')} <input name="expirySeconds" type="number" min="1" max="4294967295" /></label>
         <label>${t('message.responseTopic')} <input name="responseTopic" autocomplete="off" /></label>
         <label>${t('message.correlationData')} <input name="correlationData" autocomplete="off" /></label>
-        <label class="long">${t('publish.userProperties')} <textarea name="userProperties" rows="2" spellcheck="false" placeholder="unit=celsius"></textarea></label>
+        <label>${t('publish.userProperties')} <textarea name="userProperties" rows="2" spellcheck="false" placeholder="unit=celsius"></textarea></label>
       </div>
     </details>
     <div class="filters">

@@ -18,9 +18,13 @@ export const subscriptions = {
     const ask = async (one) => ({ state: one, ...(await settled(call('listSubscriptions', { filter, prefix, state: one, after }, { signal }))) });
     return Promise.all((after ? [state] : STATES).map(ask));
   },
-  render: (pages, params) =>
-    html`${searchForm(params)} ${pages[0].problem?.status === 400 ? problemBox(pages[0].problem) : pages.map((page) => list(page, params))}
-    ${note(t('subscriptions.others'))}`,
+  render: (pages, params) => html`
+    ${searchForm(params)}
+    ${pages[0].problem?.status === 400
+      ? problemBox(pages[0].problem)
+      : html`<div class="columns">${pages.map((page) => html`<section>${list(page, params)}</section>`)}</div>`}
+    ${note(t('subscriptions.others'))}
+  `,
 };
 
 function searchForm({ filter = '', prefix = '' }) {

@@ -10,7 +10,9 @@ import { rich, t } from '../core/texts.js';
 import { filterLink } from '../parts/client-tables.js';
 import { flowOf, loadFlow } from '../parts/flow.js';
 import { loadMessages, messageList } from '../parts/messages.js';
+import { isReceiving } from '../parts/received.js';
 import { retainedMessage } from '../parts/retained.js';
+import { rocketMqTopicLine } from '../parts/rocketmq-topics.js';
 import { table } from '../parts/table.js';
 import { loadTree, topicTree } from '../parts/topic-tree.js';
 import { problemBox, unreachedNote } from '../parts/verdict.js';
@@ -20,7 +22,8 @@ export const topics = {
   /** The messages of a topic are searched in the brokers, so they are not loaded again by themselves. */
   get every() {
     const { topic } = currentRoute().params;
-    return !topic ? 5000 : isFilter(topic) ? 2000 : undefined;
+    if (topic && !isFilter(topic)) return undefined;
+    return topic && isReceiving() ? 2000 : 5000;
   },
   title: () => t('nav.topics'),
 
@@ -52,10 +55,9 @@ async function loadDetails({ topic, before, deleted }, signal) {
 function detailsOf(details, params) {
   if (details.flow) return flowOf(details, params.topic);
   const { isBranch, latest, subscribers, message, deleted } = details;
-  const stores = [...new Set(latest.page?.items?.map(({ rocketMqTopic }) => rocketMqTopic))].filter(Boolean);
   return html`
     <h2>${visible(params.topic)}</h2>
-    ${stores.length ? html`<p>${t('rocketMqTopic')} ${stores.map((name) => html`<code class="tag">${name}</code> `)}</p>` : nothing}
+    ${rocketMqTopicLine((latest.page?.items ?? []).map(({ rocketMqTopic }) => rocketMqTopic))}
     ${isBranch ? html`<p class="muted">${rich('topics.branch', { filter: filterLink({ filter: `${params.topic}/#` }) })}</p>` : nothing}
     ${messageList(latest, 'topics', params)} ${subscribers ? subscriberTable(subscribers, params.topic) : nothing}
     ${message ? retainedMessage(message, deleted, params.topic) : nothing}

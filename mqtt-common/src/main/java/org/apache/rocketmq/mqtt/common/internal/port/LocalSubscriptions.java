@@ -17,6 +17,9 @@ import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 /** The subscriptions of the clients that are connected to this node, for operators. Any thread; no method blocks. */
 public interface LocalSubscriptions {
 
+    /** Unlike {@link ConnectedClients#count}, without the sessions of groups, queues and forwards. */
+    long countClients();
+
     /** The shared groups whose messages this node reads for all members, if their ids pass the test. */
     CompletionStage<List<Group>> groups(Predicate<String> isWanted);
 
