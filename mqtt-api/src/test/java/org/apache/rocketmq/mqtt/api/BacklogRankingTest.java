@@ -69,8 +69,7 @@ final class BacklogRankingTest extends TwoGateways {
             directory.store("boat-" + i, SessionState.EMPTY);
         }
 
-        assertThat(one.get("/backlog/away", "AbsentBacklog").toString())
-                .contains("\"behindBound\":\"at_least\"");
+        assertThat(one.get("/backlog/away", "AbsentBacklog").toString()).contains("\"behindBound\":\"at_least\"");
     }
 
     @Test

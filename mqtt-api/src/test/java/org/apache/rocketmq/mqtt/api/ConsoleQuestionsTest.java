@@ -278,9 +278,7 @@ final class ConsoleQuestionsTest {
                             const copy = document.querySelector('.manual').cloneNode(true);
                             copy.querySelectorAll('pre, code').forEach((one) => one.remove());
                             return copy.textContent.match(/.{0,40}(`|\\*\\*|\\]\\(|\\|---).{0,40}/)?.[0] ?? '';
-                            """).getAsString())
-                    .as(page)
-                    .isEmpty();
+                            """).getAsString()).as(page).isEmpty();
         }
     }
 

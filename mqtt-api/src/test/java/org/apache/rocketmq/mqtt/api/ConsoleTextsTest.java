@@ -53,9 +53,11 @@ class ConsoleTextsTest {
         Set<String> broken = new TreeSet<>();
         try (Stream<Path> files = Files.walk(FILES)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                for (MatchResult link : PAGE.matcher(Files.readString(file)).results().toList()) {
+                for (MatchResult link :
+                        PAGE.matcher(Files.readString(file)).results().toList()) {
                     Path page = Path.of("..", link.group(1));
-                    if (!Files.exists(page) || (link.group(2) != null && !anchors(page).contains(link.group(2)))) {
+                    if (!Files.exists(page)
+                            || (link.group(2) != null && !anchors(page).contains(link.group(2)))) {
                         broken.add(link.group());
                     }
                 }
@@ -67,7 +69,10 @@ class ConsoleTextsTest {
     private static Set<String> anchors(Path page) throws IOException {
         return Files.readAllLines(page).stream()
                 .filter(line -> line.startsWith("#"))
-                .map(line -> line.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").strip().replace(' ', '-'))
+                .map(line -> line.toLowerCase(Locale.ROOT)
+                        .replaceAll("[^\\w -]", "")
+                        .strip()
+                        .replace(' ', '-'))
                 .collect(Collectors.toSet());
     }
 

@@ -22,7 +22,8 @@ final class SubscriptionSearchTest extends TwoGateways {
 
     private void absent(String id, String filter) {
         directory.store(
-                id, new SessionState(Map.of(new TopicFilter(filter), Qos.AT_LEAST_ONCE), Map.of(), List.of(), Map.of()));
+                id,
+                new SessionState(Map.of(new TopicFilter(filter), Qos.AT_LEAST_ONCE), Map.of(), List.of(), Map.of()));
     }
 
     /** The items of each page. */
@@ -33,7 +34,8 @@ final class SubscriptionSearchTest extends TwoGateways {
             JsonObject page = one.get("/subscriptions?" + query + after, "SubscriptionPage");
             pages.add(page.getAsJsonArray("items").asList().stream()
                     .map(JsonElement::getAsJsonObject)
-                    .map(each -> each.get("client").getAsString() + " " + each.get("filter").getAsString())
+                    .map(each -> each.get("client").getAsString() + " "
+                            + each.get("filter").getAsString())
                     .toList());
             after = page.has("next") ? "&after=" + page.get("next").getAsString() : null;
         }

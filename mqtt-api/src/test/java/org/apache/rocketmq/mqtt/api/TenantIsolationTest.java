@@ -204,7 +204,8 @@ final class TenantIsolationTest extends TwoGateways {
             addAccess(tenant, "of-" + tenant);
         }
         two.access.listeners = Stream.of(OWN, OTHER)
-                .map(tenant -> new AccessSource.Listener("of-" + tenant, "tcp://0.0.0.0:1884", "none", false, tenant.name()))
+                .map(tenant ->
+                        new AccessSource.Listener("of-" + tenant, "tcp://0.0.0.0:1884", "none", false, tenant.name()))
                 .toList();
         two.clients.connect("only-default", "anna");
         token = admin(OWN, "PUT", "/tokens/boss", "{\"role\":\"admin\"}")
@@ -234,7 +235,10 @@ final class TenantIsolationTest extends TwoGateways {
         directory.store(
                 tenant.qualify("sleeper"),
                 new SessionState(
-                        Map.of(tenant.qualify(new TopicFilter(mark)), Qos.AT_LEAST_ONCE), Map.of(), List.of(), Map.of()));
+                        Map.of(tenant.qualify(new TopicFilter(mark)), Qos.AT_LEAST_ONCE),
+                        Map.of(),
+                        List.of(),
+                        Map.of()));
         two.reportConnections(car.value(), tenant.equals(OWN) ? 2 : 9, mark);
         two.history
                 .before(ClientEvents.UNUSED)

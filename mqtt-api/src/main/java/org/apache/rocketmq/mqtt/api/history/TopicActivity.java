@@ -169,7 +169,8 @@ public final class TopicActivity {
     public OptionalDouble rateOfOthers(TopicFilter filter) {
         return branches.entrySet().stream()
                 .filter(each -> FilterComparison.overlap(filter, below(each.getKey())))
-                .mapToDouble(each -> FilterComparison.covers(filter, below(each.getKey())) ? each.getValue().perSecond : 0)
+                .mapToDouble(
+                        each -> FilterComparison.covers(filter, below(each.getKey())) ? each.getValue().perSecond : 0)
                 .reduce(Double::sum);
     }
 

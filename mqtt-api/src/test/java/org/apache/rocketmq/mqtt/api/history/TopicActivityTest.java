@@ -44,7 +44,9 @@ final class TopicActivityTest {
         pass(30);
 
         TopicFilter all = new TopicFilter("fleet/#");
-        assertThat(activity.rates(all).values().stream().mapToDouble(rate -> rate).sum()
+        assertThat(activity.rates(all).values().stream()
+                                .mapToDouble(rate -> rate)
+                                .sum()
                         + activity.rateOfOthers(all).orElseThrow())
                 .isCloseTo(1_000, Offset.offset(0.01));
         assertThat(activity.rateOfOthers(new TopicFilter("fleet/+/door"))).hasValue(0);

@@ -44,7 +44,8 @@ final class SubscriptionSurveyTest {
                 client -> !client.value().equals("a"), filter -> filter.value().startsWith("x"), 2));
 
         assertThat(found)
-                .map(each -> each.client() + " " + each.filter() + " " + each.qos().level())
+                .map(each ->
+                        each.client() + " " + each.filter() + " " + each.qos().level())
                 .containsExactly("c x/1 1", "c x/2 0", "d x/1 1", "d x/2 0");
     }
 

@@ -71,7 +71,9 @@ public final class SetupResource {
     }
 
     private static boolean admits(Listener listener, Scope scope) {
-        return scope.isCluster() || listener.tenant() == null || listener.tenant().equals(scope.name());
+        return scope.isCluster()
+                || listener.tenant() == null
+                || listener.tenant().equals(scope.name());
     }
 
     /** The gateway that a request names, or this one. */

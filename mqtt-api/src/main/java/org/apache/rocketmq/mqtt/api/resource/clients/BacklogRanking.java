@@ -62,8 +62,7 @@ public record BacklogRanking(ClientDirectory directory, ClientOperations operati
         boolean hasAbsent = selection.state() != State.CONNECTED && selection.node() == null;
         Selection absent = new Selection(selection.prefix(), State.AWAY, null);
         CompletionStage<Range> range = hasAbsent
-                ? look(absent, after, MOST_SESSIONS)
-                        .thenCompose(seen -> countLongest(seen, most))
+                ? look(absent, after, MOST_SESSIONS).thenCompose(seen -> countLongest(seen, most))
                 : CompletableFuture.completedStage(new Range(List.of(), null));
         CompletionStage<Present> connected = hasConnected
                 ? connected(selection, most)
@@ -127,8 +126,7 @@ public record BacklogRanking(ClientDirectory directory, ClientOperations operati
                 .list(selection, after, SESSIONS_AT_ONCE)
                 .thenCompose(page -> count(page.entries(), Effort.FIRST_LOOK).thenCompose(counted -> {
                     seen.addAll(counted);
-                    boolean isOver =
-                            seen.size() >= most || backlog.host().nanos() - startNanos >= MOST_TIME.toNanos();
+                    boolean isOver = seen.size() >= most || backlog.host().nanos() - startNanos >= MOST_TIME.toNanos();
                     return page.next() == null || isOver
                             ? CompletableFuture.completedStage(new Range(seen, page.next()))
                             : look(selection, page.next(), most, seen, startNanos);

@@ -189,7 +189,8 @@ public final class ClientOperations {
                     details.inflight().stream().limit(MAX_INFLIGHT).toList();
             CompletionStage<List<InflightReader.InflightMessage>> read = inflight.read(shown, details.sentAtMillis());
             CompletionStage<Map<ClientId, BacklogCount>> counting = count(List.of(details.connection()));
-            return traffic(client).thenCompose(traffic -> read.thenCombine(
+            return traffic(client)
+                    .thenCompose(traffic -> read.thenCombine(
                             counting,
                             (messages, counts) -> new Details(
                                     connected(details.connection(), counts.get(client)),

@@ -63,9 +63,11 @@ public final class FlowResource {
         return rates.askLiving(new Question(filter.value(), limit)).thenApply(answers -> {
             List<Part> parts = answers.answers();
             Map<String, Double> topics = new HashMap<>();
-            parts.forEach(part -> part.items.forEach(each -> topics.merge(each.topic, each.messagesPerSecond, Double::sum)));
+            parts.forEach(
+                    part -> part.items.forEach(each -> topics.merge(each.topic, each.messagesPerSecond, Double::sum)));
             return new Flow(
-                    Numbers.rounded(parts.stream().mapToDouble(Part::messagesPerSecond).sum()),
+                    Numbers.rounded(
+                            parts.stream().mapToDouble(Part::messagesPerSecond).sum()),
                     busiest(topics, limit),
                     topics.size() <= limit && parts.stream().allMatch(Part::isComplete),
                     answers.unreached());

@@ -78,7 +78,8 @@ public record MessageList(MessageSearch search, ClientResource clients, TopicRes
     private CompletionStage<MessagePage> ofTopic(Request request) {
         TopicName topic = Request.parse("topic", request.required("topic"), TopicName::new, "a topic");
         Range range = range(request);
-        return search.ofTopic(topic, range.beforeMillis, range.most).thenApply(page -> view(page, range, true, MessageList::rocketMqTopic));
+        return search.ofTopic(topic, range.beforeMillis, range.most)
+                .thenApply(page -> view(page, range, true, MessageList::rocketMqTopic));
     }
 
     private CompletionStage<MessagePage> ofClient(Request request) {
