@@ -19,7 +19,10 @@ public enum NameKind {
     /** The id of a message, which begins with its RocketMQ topic, with or without the namespace. */
     MESSAGE;
 
-    /** A text that is not valid stays so, and its route refuses it. */
+    /**
+     * A text that is not valid stays so, and its route refuses it. A filter is refused here, so that the error has the
+     * index of the wrong wildcard in the local name.
+     */
     String qualify(Tenant tenant, String local) {
         return switch (this) {
             case NAME, PREFIX -> tenant.qualify(local);
@@ -31,10 +34,7 @@ public enum NameKind {
                 TopicName.fault(local) == null
                         ? tenant.qualify(new TopicName(local)).value()
                         : tenant.qualify(local);
-            case FILTER ->
-                TopicFilter.fault(local) == null
-                        ? tenant.qualify(new TopicFilter(local)).value()
-                        : tenant.qualify(local);
+            case FILTER -> tenant.qualify(new TopicFilter(local)).value();
             case MESSAGE -> local.startsWith(tenant.name() + '%') ? local : tenant.name() + '%' + local;
         };
     }
