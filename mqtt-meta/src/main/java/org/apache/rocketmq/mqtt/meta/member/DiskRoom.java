@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The free space on the disk of a member. Neither Ratis nor RocksDB goes on after a failed write, so a member stops writing before
- * that. Owns the file {@code reserve}, which it gives up when another program takes the last space. One thread calls {@link #check};
- * any thread reads.
+ * that. Owns the file {@code reserve}, which it gives up when another program takes the last space, and the file {@code ballast},
+ * which only the operator deletes. One thread calls {@link #check}; any thread reads.
  */
 final class DiskRoom {
 
@@ -26,6 +26,12 @@ final class DiskRoom {
     static final Query QUERY = new Query.LoadBookmarks("\0disk");
 
     static final String RESERVE = "reserve";
+
+    /**
+     * Deleting metadata needs room too: for the log, and for the rewrite of the tables. Room that a member gives up by itself may be
+     * taken before the operator comes, so this file waits for the operator.
+     */
+    static final String BALLAST = "ballast";
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskRoom.class);
     private static final long MB = 1 << 20;
@@ -53,6 +59,7 @@ final class DiskRoom {
 
     private final Path directory;
     private final Path reserve;
+    private final Path ballast;
     private final LongSupplier freeBytes;
     private final long lowBytes;
 
@@ -64,6 +71,7 @@ final class DiskRoom {
     DiskRoom(Path directory, long totalBytes, LongSupplier freeBytes) {
         this.directory = directory;
         this.reserve = directory.resolve(RESERVE);
+        this.ballast = directory.resolve(BALLAST);
         this.freeBytes = freeBytes;
         this.unit = Math.min(32 * MB, totalBytes / 48);
         this.lowBytes = Math.max(18 * unit, Math.min(totalBytes / 10, AMPLE_BYTES));
@@ -95,9 +103,9 @@ final class DiskRoom {
 
     void check() {
         try {
-            keepReserve();
+            keepFiles();
         } catch (IOException e) {
-            LOG.debug("{} is tried again", reserve, e);
+            LOG.debug("the spare files in {} are tried again", directory, e);
         }
         Level before = level;
         long room = room();
@@ -112,14 +120,20 @@ final class DiskRoom {
         }
     }
 
-    private void keepReserve() throws IOException {
-        long free = freeBytes.getAsLong();
-        if (free < 2 * unit) {
+    private void keepFiles() throws IOException {
+        if (freeBytes.getAsLong() < 2 * unit) {
             Files.deleteIfExists(reserve);
-        } else if (free > 13 * unit && free < AMPLE_BYTES && reserve.toFile().length() < 4 * unit) {
+        }
+        fill(reserve, 13 * unit);
+        fill(ballast, 17 * unit); // it does not count as room, and must not make the disk full
+    }
+
+    private void fill(Path file, long leastFree) throws IOException {
+        long free = freeBytes.getAsLong();
+        if (free > leastFree && free < AMPLE_BYTES && file.toFile().length() < 4 * unit) {
             byte[] block = new byte[(int) Math.min(MB, unit)];
             new SplittableRandom(0).nextBytes(block); // some file systems store no zeros
-            try (OutputStream out = Files.newOutputStream(reserve)) {
+            try (OutputStream out = Files.newOutputStream(file)) {
                 for (long written = 0; written < 4 * unit; written += block.length) {
                     out.write(block);
                 }
@@ -130,10 +144,13 @@ final class DiskRoom {
     /** The cause and the remedy, for operators. */
     Optional<String> problem() {
         Level now = level;
+        String lastResort = now == Level.EXHAUSTED && Files.exists(ballast)
+                ? ", or remove the file " + ballast + " and then delete metadata"
+                : "";
         return now == Level.AMPLE
                 ? Optional.empty()
                 : Optional.of("the disk of " + directory + " has " + room() / MB + " MB left, so " + now.effect
-                        + ": free or add space (expected: " + (lowBytes + unit) / MB
+                        + ": free or add space" + lastResort + " (expected: " + (lowBytes + unit) / MB
                         + " MB; see docs/operation/recovery.md)");
     }
 

@@ -83,6 +83,37 @@ final class FullDiskTest {
     }
 
     @Test
+    void keepsRoomForDeletionsUntilTheOperatorTakesIt() throws IOException {
+        AtomicLong room = new AtomicLong(40 * MB);
+        Path reserve = directory.resolve(DiskRoom.RESERVE);
+        Path ballast = directory.resolve(DiskRoom.BALLAST);
+        DiskRoom disk = new DiskRoom(
+                directory,
+                48 * MB,
+                () -> Math.max(
+                        0,
+                        room.get()
+                                - reserve.toFile().length()
+                                - ballast.toFile().length()));
+        disk.check();
+
+        room.set(4 * MB);
+        disk.check();
+        assertThat(disk.level()).isEqualTo(DiskRoom.Level.EXHAUSTED);
+        assertThat(disk.problem().orElseThrow()).contains("remove the file " + ballast);
+
+        Files.delete(ballast);
+        disk.check();
+        assertThat(disk.level()).as("deletions go on, new data is refused").isEqualTo(DiskRoom.Level.FULL);
+        assertThat(disk.roomForRewrites()).isPositive();
+        assertThat(ballast).doesNotExist();
+
+        room.set(40 * MB);
+        disk.check();
+        assertThat(ballast).hasSize(4 * MB);
+    }
+
+    @Test
     void aSingleGatewayRefusesNewDataAndRecovers() throws Exception {
         AtomicLong free = new AtomicLong(40 * MB);
         MetaMember member = start(MetaSettings.alone(directory), free);
