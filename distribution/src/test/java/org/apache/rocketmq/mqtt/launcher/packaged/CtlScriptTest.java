@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.packaged;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.rocketmq.mqtt.common.process.Outcome;
+import org.apache.rocketmq.mqtt.embedded.FreePorts;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The script gives mqttctl only a few jars, whereas the tests of its classes have all. */
+@Tag("packaged")
+final class CtlScriptTest {
+
+    private static final String SCRIPT =
+            PackagedGateway.FOLDER.resolve("bin/mqttctl").toString();
+
+    @Test
+    void readsTheCertificateForHttps(@TempDir Path folder) throws IOException {
+        Path certificate = Files.writeString(folder.resolve("empty.pem"), "");
+        ProcessBuilder status = new ProcessBuilder(SCRIPT, "status");
+        status.environment().put("MQTT_ADMIN_URL", "https://127.0.0.1:" + FreePorts.one());
+        status.environment().put("MQTT_ADMIN_CERTIFICATE", certificate.toString());
+
+        Outcome outcome = Outcome.of(status);
+
+        assertThat(outcome.exitCode()).isOne();
+        assertThat(outcome.output())
+                .contains("mqttctl: MQTT_ADMIN_CERTIFICATE: " + certificate)
+                .doesNotContain("Exception", "SLF4J");
+    }
+
+    @Test
+    void versionIsAlsoACommand() throws IOException {
+        assertThat(Outcome.of(SCRIPT, "version").output()).contains("rocketmq-mqtt ");
+    }
+}
