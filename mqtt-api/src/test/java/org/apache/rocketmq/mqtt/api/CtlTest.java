@@ -152,6 +152,16 @@ final class CtlTest {
     }
 
     @Test
+    void namesAWrongRuleByTheFileOfTheUser(@TempDir Path folder) throws Exception {
+        Path rules = Files.writeString(folder.resolve("draft.conf"), "alow both\n");
+
+        for (String verb : List.of("preview", "set")) {
+            assertThat(run("rules", verb, rules.toString(), "--yes")).isOne();
+            assertThat(messages.toString(StandardCharsets.UTF_8)).startsWith("mqttctl: " + rules + ":1: ");
+        }
+    }
+
+    @Test
     void generatesUsersAndPrintsOnlyPasswordsThatAreStored(@TempDir Path folder) throws Exception {
         Path first = Files.writeString(folder.resolve("first"), "meter-1\n");
         Path all = Files.writeString(
@@ -179,13 +189,80 @@ final class CtlTest {
     }
 
     @Test
-    void generatesNoUserIfAnotherFormatIsExpected(@TempDir Path folder) throws Exception {
-        Path names = Files.writeString(folder.resolve("names"), "a\n");
+    void printsGeneratedPasswordsAsJson(@TempDir Path folder) throws Exception {
+        String names =
+                Files.writeString(folder.resolve("names"), "serial\na\nb\n").toString();
+        String user = "\\{\"name\":\"[ab]\",\"password\":\"\\w{22}\"}";
 
-        assertThat(run("users", "generate", names.toString(), "--output", "json"))
+        assertThat(run("users", "generate", names, "-o", "json")).isZero();
+        assertThat(printed().replaceAll("\\s", "")).matches("\\[" + user + "," + user + "]");
+        assertThat(messages.toString(StandardCharsets.UTF_8)).contains("names:1: serial is taken as a header");
+
+        assertThat(run("users", "generate", names, "-o", "json"))
+                .as("they exist")
+                .isOne();
+        assertThat(printed().strip()).isEqualTo("[]");
+
+        assertThat(run("users", "generate", names, "-o", "jsonl", "--overwrite"))
+                .isZero();
+        assertThat(printed().lines()).hasSize(2).allMatch(line -> line.matches(user));
+    }
+
+    @Test
+    void namesEachWrongLineBeforeItStoresAUser(@TempDir Path folder) throws Exception {
+        Path names = Files.writeString(folder.resolve("names"), "SN1\nSN2,Berlin\nSN3 # cellar\n");
+
+        assertThat(run("users", "generate", names.toString())).isEqualTo(64);
+
+        assertThat(messages.toString(StandardCharsets.UTF_8))
+                .contains("names:2: 2 cells", "names:3: ", "nothing was stored");
+        assertThat(gateway.get("/users", "UserPage").toString()).doesNotContain("SN1");
+    }
+
+    @Test
+    void takesASizeOnlyForAQuotaOfBytes() {
+        assertThat(run("quotas", "set", "ann", "retained_bytes", "2MB")).isZero();
+        assertThat(printed()).contains("limit: 2097152");
+        assertThat(run("quotas", "set", "ann", "sessions", "2MB")).isOne();
+    }
+
+    @Test
+    void importsATableOfUsersWithoutAdviceOnRules(@TempDir Path folder) throws Exception {
+        Path users = Files.writeString(folder.resolve("users.csv"), "username,password\r\npump,secret\r\n");
+
+        assertThat(run("import", users.toString())).isZero();
+
+        assertThat(printed()).contains("addedUsers: 1");
+        assertThat(messages.toString(StandardCharsets.UTF_8)).doesNotContain("last rule");
+    }
+
+    @Test
+    void takesDurationsForTimes() {
+        assertThat(run("bans", "add", "client", "car/9", "--until", "1h", "--yes"))
+                .isZero();
+        assertThat(printed()).contains("until: ");
+        assertThat(run("bans", "add", "client", "car/9", "--until", "2001-01-01T00:00:00Z", "--yes"))
+                .as("only the gateway knows that this is wrong")
                 .isEqualTo(64);
+    }
 
-        assertThat(messages.toString(StandardCharsets.UTF_8)).contains("NAME:PASSWORD");
+    @Test
+    void showsMemoryInMegabytesOnlyToPeople() {
+        assertThat(run("cluster")).isZero();
+        assertThat(printed()).containsPattern("one +\\d+ MB +\\d+ MB");
+        assertThat(run("cluster", "-o", "json")).isZero();
+        assertThat(printed()).containsPattern("\"heapBytes\":\\d+,");
+    }
+
+    @Test
+    void statusNamesTheGatewaysThatKeepAnEarlierFormat() {
+        gateway.access.compatibleWith = "none";
+        assertThat(run("status")).isZero();
+        assertThat(printed()).doesNotContain("compatibleWith");
+
+        gateway.access.compatibleWith = "2.1.0";
+        assertThat(run("status")).isZero();
+        assertThat(printed()).containsPattern("compatibleWith\\Rone .* 2\\.1\\.0\\R");
     }
 
     @Test
@@ -229,7 +306,7 @@ final class CtlTest {
     @Test
     void saysThatAListIsEmptyWithoutChangingTheOutputForScripts() {
         assertThat(run("groups", "list")).isZero();
-        assertThat(printed().lines()).containsExactly("id");
+        assertThat(printed().lines()).singleElement().asString().startsWith("id  members  behind");
         assertThat(messages.toString(StandardCharsets.UTF_8).lines()).containsExactly("mqttctl: none found");
 
         assertThat(run("groups", "list", "-o", "json")).isZero();
@@ -257,6 +334,10 @@ final class CtlTest {
         "cluster, lightQueues",
         "charts, marks:",
         "topics, topic",
+        "topics flow a/#, messagesPerSecond: 0",
+        "subscriptions --filter a/# --state away, client",
+        "backlog, behind: ",
+        "endpoints, authentication",
         "groups list, id",
         "messages list a/1, storedAt",
         "clients messages car/1, storedAt",

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
 
     volatile boolean hasUsers = true;
+    volatile String compatibleWith = "";
 
     private static final Rule OWN = new Rule(1, "allow publish topic=%u/#", null);
     private static final Rule OTHERS = new Rule(4, "deny both topic=*", "* is no wildcard");
@@ -53,7 +54,11 @@ final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
 
     @Override
     public List<Setting> settings() {
-        return List.of(new Setting("auth", "file", "service.conf", "How clients prove their identity."));
+        Setting auth = new Setting("auth", "file", "service.conf", "How clients prove their identity.");
+        String format = compatibleWith;
+        return format.isEmpty()
+                ? List.of(auth)
+                : List.of(auth, new Setting("compatibleWith", format, "service.conf", "An earlier format."));
     }
 
     @Override
@@ -97,7 +102,7 @@ final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
     @Override
     public void checkRules(String text) {
         if (!text.matches("(?s)|(allow|deny|#) .*")) {
-            throw new IllegalArgumentException("line 1 (expected: allow or deny)");
+            throw new IllegalArgumentException("stored rules:1: no rule in line 1 (expected: allow or deny)");
         }
     }
 

@@ -2,18 +2,26 @@
 package org.apache.rocketmq.mqtt.api.ctl;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.ProtocolException;
 import java.net.Proxy;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLException;
+import org.apache.rocketmq.mqtt.api.imports.IoFailure;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.tls.PinnedCertificate;
 import org.jspecify.annotations.Nullable;
 
@@ -73,18 +81,46 @@ record ApiClient(
         int status = connection.getResponseCode();
         try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
             String text = in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            if (!text.startsWith("{")) {
-                throw new IOException("status " + status + " without JSON (expected: the REST API of a gateway)");
-            }
-            return new Answer(status, JsonParser.parseString(text).getAsJsonObject());
+            return new Answer(status, objectIn(text, status));
         }
     }
 
-    private static void trust(HttpsURLConnection connection, Path certificate) throws IOException {
+    private static JsonObject objectIn(String text, int status) throws ProtocolException {
+        try {
+            if (JsonParser.parseString(text) instanceof JsonObject object) {
+                return object;
+            }
+        } catch (JsonParseException e) {
+            throw new ProtocolException("status " + status + " without valid JSON");
+        }
+        throw new ProtocolException("status " + status + " without JSON");
+    }
+
+    /** The address, the cause of a failed request, and the remedy. */
+    String describe(IOException failure) {
+        String expected;
+        if (failure instanceof SSLException) {
+            expected = "MQTT_ADMIN_CERTIFICATE with the gateway's certificate, or http:// if it has none";
+        } else if (failure instanceof SocketTimeoutException) {
+            expected = "a gateway that answers; a change may still have been made";
+        } else if (failure instanceof ConnectException || failure instanceof UnknownHostException) {
+            expected = "a running gateway at this address; see bin/mqtt.sh status, or MQTT_ADMIN_URL";
+        } else {
+            expected = "the REST API of a gateway, by default on port 9090, with https:// if it has a certificate";
+        }
+        return server + ": " + IoFailure.of(failure) + " (expected: " + expected + ")";
+    }
+
+    private static void trust(HttpsURLConnection connection, Path certificate) {
         try {
             PinnedCertificate.require(connection, certificate);
-        } catch (GeneralSecurityException e) {
-            throw new IOException(certificate + ": " + e.getMessage(), e);
+        } catch (GatewayException e) {
+            throw new CommandException(ExitCode.FAILED, "MQTT_ADMIN_CERTIFICATE: " + e.getMessage());
+        } catch (IOException | GeneralSecurityException e) {
+            String cause = e instanceof IOException ofFile ? IoFailure.of(ofFile) : "no certificate";
+            throw new CommandException(
+                    ExitCode.NOT_REACHABLE,
+                    certificate + ": " + cause + " (expected: the gateway's certificate in PEM)");
         }
     }
 }

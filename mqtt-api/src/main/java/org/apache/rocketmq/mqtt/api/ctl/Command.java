@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.api.ctl;
 
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +48,8 @@ record Command(
         OTHER_GATEWAYS,
         /** At the end: whether the bridge is connected. */
         BRIDGE_STATE,
+        /** In a table: bytes as megabytes. */
+        SIZES,
         /** Instead of a table: that the thing is deleted. */
         DELETED
     }
@@ -81,24 +82,6 @@ record Command(
 
     /** The option with which a verdict other than {@code ok} fails the command. It is not sent to the gateway. */
     static final String STRICT = "strict";
-
-    private static final Set<String> FLAGS = Set.of(
-            "no-queueQos0",
-            "no-retain",
-            "no-will",
-            "overwrite",
-            "partial",
-            "relay",
-            "retain",
-            "scram",
-            STRICT,
-            "useFile",
-            "yes");
-
-    /** Whether an option has no value. */
-    static boolean isFlag(String option) {
-        return FLAGS.contains(option);
-    }
 
     /** @param usage the name in small letters, then the parameters, such as {@code clients show ID} */
     static Command get(String usage, String path) {
@@ -172,14 +155,19 @@ record Command(
                 || (arguments == parameters.size() - 1 && parameters.contains(OPTIONAL_BODY));
     }
 
+    /** Whether the command only names what it shows, like {@code topics}. Then {@code topics list} is the same. */
+    boolean isNoun() {
+        return method.equals("GET") && parameters.isEmpty() && !words.contains(" ");
+    }
+
+    /** The name and the parameters. */
+    String synopsis() {
+        return (words + " " + String.join(" ", parameters)).strip();
+    }
+
     String usage() {
-        StringBuilder usage = new StringBuilder(words);
-        for (String parameter : parameters) {
-            usage.append(' ').append(parameter);
-        }
-        for (String option : options) {
-            usage.append(" [--").append(option).append(isFlag(option) ? "]" : " VALUE]");
-        }
+        StringBuilder usage = new StringBuilder(synopsis());
+        options.forEach(name -> usage.append(" [" + Option.of(this, name).usage() + "]"));
         return usage.toString();
     }
 }

@@ -32,7 +32,8 @@ final class Commands {
                     .with(Addition.ATTENTION),
             Command.get("cluster", "/cluster")
                     .help(
-                            "memory and processors of the gateways, members of the metadata, brokers with their findings, and the webhook"),
+                            "memory and processors of the gateways, members of the metadata, brokers with their findings, and the webhook")
+                    .with(Addition.SIZES),
             Command.get("charts", "/charts")
                     .options("period")
                     .columns("at", "connections", "received", "sent", "storeMillis", "backlog", "discarded")
@@ -46,7 +47,8 @@ final class Commands {
                     .help("disconnects the clients of a gateway and refuses new ones, until \"gateways resume\"")
                     .with(Addition.OTHER_GATEWAYS)
                     .confirmed("Disconnect all clients of NAME?"),
-            Command.delete("gateways resume NAME", "/gateways/{name}/draining").help("ends that"),
+            Command.delete("gateways resume NAME", "/gateways/{name}/draining")
+                    .help("lets a drained gateway accept clients again"),
             Command.get("fronts", "/fronts")
                     .columns("name", "state", "version", "address", "connections", "links", "gateways", "lostAt")
                     .help("the fronts, including those that were lost"),
@@ -125,6 +127,9 @@ final class Commands {
                     .options("prefix", "limit")
                     .columns("topic", "hasChildren", "messagesPerSecond", "subscriptions", "retained.payload")
                     .help("the first level of the topics, or the one after a prefix such as plant/"),
+            Command.get("topics flow FILTER", "/topics/flow?filter={filter}")
+                    .options("limit")
+                    .help("the messages per second of a topic filter, and its busiest topics"),
             Command.get("messages list TOPIC", "/messages?topic={topic}")
                     .options("after", "limit")
                     .columns(MESSAGE_COLUMNS)
@@ -149,6 +154,11 @@ final class Commands {
                     .options("limit")
                     .columns("client", "filter", "qos", "gateway")
                     .help("connected clients that receive the messages of a topic"),
+            Command.get("subscriptions", "/subscriptions")
+                    .options("filter", "prefix", "state", "limit")
+                    .columns("client", "filter", "qos", "gateway")
+                    .help("the subscriptions of connected clients, or of absent ones (--state away)"),
+            Command.get("backlog", "/backlog/away").help("how many messages wait for absent clients"),
             Command.get("top behind", "/top/behind")
                     .options("limit")
                     .columns("value=waiting", "client", "gateway")
@@ -239,6 +249,9 @@ final class Commands {
             Command.get("listeners", "/listeners")
                     .options("gateway")
                     .help("authentication, listeners, and certificates with their expiry"),
+            Command.get("endpoints", "/endpoints")
+                    .columns("gateway", "listener.name", "listener.url", "listener.tenant", "authentication")
+                    .help("where clients connect: the listeners of all gateways"),
             Command.get("settings", "/settings")
                     .options("gateway")
                     .columns("key", "source", "value")
@@ -261,13 +274,13 @@ final class Commands {
     static final Command IMPORT = Command.post("import " + Command.FILES, "/users/import")
             .options("hash", "salt", "partial", "overwrite", "print", "reason")
             .help(
-                    "stores the users and rules in files of mosquitto or EMQX; --print users or rules only translates them");
+                    "stores the users and rules in files of mosquitto or EMQX, or in a CSV file with the header username,password; --print users or rules only translates them");
 
     /** Like {@link #IMPORT}. */
     static final Command GENERATE_USERS = Command.post("users generate NAMES", "/users/import")
             .options("overwrite", "reason")
             .help(
-                    "adds the users of a fleet from a file with a name in each line (-: standard input), and prints their random passwords");
+                    "adds the users of a fleet from a list of names, such as a column of a spreadsheet, and prints their random passwords");
 
     static final List<Command> ALL = Stream.of(
                     BASIC,
@@ -281,6 +294,21 @@ final class Commands {
             .toList();
 
     private Commands() {}
+
+    /** The commands whose name is this one, or begins with it. */
+    static List<Command> of(String group) {
+        return ALL.stream()
+                .filter(command -> (command.words() + " ").startsWith(group + " "))
+                .toList();
+    }
+
+    /** The second words of the commands with this first one. */
+    static List<String> verbsOf(String group) {
+        return of(group).stream()
+                .filter(command -> !command.words().equals(group))
+                .map(command -> command.words().substring(group.length() + 1))
+                .toList();
+    }
 
     /** The command with these first words; null if there is none. */
     static @Nullable Command find(List<String> words) {

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.ctl;
 
+import static org.apache.rocketmq.mqtt.api.ctl.ExitCode.FAILED;
+import static org.apache.rocketmq.mqtt.api.ctl.ExitCode.NOT_FOUND;
+import static org.apache.rocketmq.mqtt.api.ctl.ExitCode.NOT_REACHABLE;
+import static org.apache.rocketmq.mqtt.api.ctl.ExitCode.WRONG_USAGE;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -18,11 +23,6 @@ import org.jspecify.annotations.Nullable;
 /** Runs one command. Data goes to the standard output, everything else to the standard error. */
 public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messages, Confirmation confirmation) {
 
-    static final int FAILED = 1;
-    static final int NOT_REACHABLE = 3;
-    static final int NOT_FOUND = 4;
-    static final int WRONG_USAGE = 64;
-
     private static final int MAX_PAGE = 1_000;
     private static final String RANKED = "100";
     private static final String NONE_FOUND = "mqttctl: none found";
@@ -33,14 +33,9 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
         boolean isGiven(String question);
     }
 
-    /**
-     * For the gateway that the environment names.
-     *
-     * @throws IOException if the file with the token cannot be read
-     */
+    /** For the gateway that the environment names. */
     public static Ctl of(
-            Map<String, String> environment, PrintStream out, PrintStream messages, Confirmation confirmation)
-            throws IOException {
+            Map<String, String> environment, PrintStream out, PrintStream messages, Confirmation confirmation) {
         Environment given = new Environment(environment);
         return new Ctl(given.client(), given.login(), out, messages, confirmation);
     }
@@ -58,19 +53,23 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
     /** @return the exit code */
     public int run(List<String> line) {
         try {
-            Arguments arguments = Arguments.parse(line);
+            return run(Arguments.parse(line));
+        } catch (CommandException e) {
+            return e.report(messages);
+        }
+    }
+
+    /** @throws CommandException if the command ends without an answer of the gateway */
+    int run(Arguments arguments) {
+        try {
             if (arguments.command().addition() == Command.Addition.OTHER_GATEWAYS) {
                 new OtherGateways(api).warn(arguments.values().get(0), messages);
             }
             return isConfirmed(arguments)
-                    ? new Ctl(api.within(arguments.tenant()), login, out, messages, confirmation).run(arguments)
+                    ? new Ctl(api.within(arguments.tenant()), login, out, messages, confirmation).send(arguments)
                     : FAILED;
-        } catch (UsageException e) {
-            messages.println("mqttctl: " + Printer.printable(String.valueOf(e.getMessage())));
-            return WRONG_USAGE;
         } catch (IOException e) {
-            messages.println("mqttctl: " + api.server() + ": " + e);
-            return NOT_REACHABLE;
+            throw new CommandException(NOT_REACHABLE, api.describe(e));
         }
     }
 
@@ -86,7 +85,7 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
         return confirmation.isGiven(question);
     }
 
-    private int run(Arguments arguments) throws IOException {
+    private int send(Arguments arguments) throws IOException {
         Command command = arguments.command();
         if (command.equals(Commands.IMPORT)) {
             return new Import(arguments, out, messages).run(api) ? 0 : FAILED;
@@ -103,7 +102,7 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
                             + ApiClient.encode(arguments.values().get(0)),
                     null);
             if (isFailure(found)) {
-                return exitCode(found);
+                return exitCode(arguments, found);
             }
             JsonObject owner = isQueue ? found.body().getAsJsonObject("queue") : found.body();
             path = path.replace("{id}", ApiClient.encode(owner.get("session").getAsString()));
@@ -136,15 +135,14 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
                         PublishWait.seconds(arguments.options()));
         boolean isTable = arguments.output().equals("table");
         if (isFailure(answer)) {
-            int code = exitCode(answer);
+            int code = exitCode(arguments, answer);
             if (code == NOT_FOUND && isTable && command.addition() == Command.Addition.RECENT_EVENTS) {
                 // the events tell why the client has gone
                 new RecentEvents(api).print(path, new Printer(out));
             }
             return code;
         }
-        JsonObject shown =
-                isTable && command.addition() == Command.Addition.ATTENTION ? Summary.of(answer.body()) : answer.body();
+        JsonObject shown = isTable ? forPeople(arguments, answer.body()) : answer.body();
         warn(shown);
         if (isTable && command.addition() == Command.Addition.ONLY_TEXT) {
             out.writeBytes(shown.get("text").getAsString().getBytes(StandardCharsets.UTF_8));
@@ -166,6 +164,7 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
                         ACCEPTANCE,
                         MODE_WARNING,
                         BRIDGE_STATE,
+                        SIZES,
                         DELETED -> {}
                 case ATTENTION -> {
                     if (answer.body().has("sessions")) { // otherwise the lists would wait for the metadata in vain
@@ -210,6 +209,31 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
                 : 0;
     }
 
+    private JsonObject forPeople(Arguments arguments, JsonObject answer) throws IOException {
+        Command command = arguments.command();
+        if (command.addition() == Command.Addition.ATTENTION) {
+            JsonObject summary = Summary.of(answer);
+            new HeldFormats(api).addTo(summary);
+            return summary;
+        }
+        if (command.addition() == Command.Addition.SIZES) {
+            return Summary.ofCluster(answer);
+        }
+        if (command.parameters().contains(Command.TEXT_FILE) && answer.get("warnings") instanceof JsonArray warnings) {
+            warnings.asList().replaceAll(each -> new JsonPrimitive(withFileName(arguments, each.getAsString())));
+        }
+        return answer;
+    }
+
+    /** The gateway gets only the text of a file with rules, and names its lines as those of the stored rules. */
+    private static String withFileName(Arguments arguments, String text) {
+        if (!arguments.command().parameters().contains(Command.TEXT_FILE)) {
+            return text;
+        }
+        String file = arguments.values().get(0);
+        return text.replace("stored rules:", (file.equals("-") ? "standard input" : file) + ":");
+    }
+
     /** Reads as many pages as necessary. */
     private int list(Arguments arguments, String path) throws IOException {
         Map<String, String> query = arguments.options();
@@ -224,7 +248,7 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
             }
             answer = api.send("GET", path + query(path, query), null);
             if (isFailure(answer)) {
-                return exitCode(answer);
+                return exitCode(arguments, answer);
             }
             warn(answer.body());
             for (JsonElement item : answer.body().getAsJsonArray("items")) {
@@ -250,7 +274,7 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
             printer.table(
                     all,
                     isRanking ? Commands.BACKLOG_COLUMNS : arguments.command().columns());
-            if (all.isEmpty()) { // the heading stays, for scripts that skip the first line
+            if (all.isEmpty()) { // the headings stay, for scripts that skip the first line
                 messages.println(NONE_FOUND);
             }
             RecentEvents.printDenials(answer.body(), printer);
@@ -277,15 +301,11 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
     }
 
     private static int limit(@Nullable String option) {
-        try {
-            int limit = option == null ? Integer.MAX_VALUE : Integer.parseInt(option);
-            if (limit > 0) {
-                return limit;
-            }
-        } catch (NumberFormatException e) {
-            throw new UsageException("--limit " + option + " (expected: a number)");
+        long limit = option == null ? Integer.MAX_VALUE : Long.parseLong(option);
+        if (limit < 1) {
+            throw new UsageException("--limit " + option + " (expected: at least 1)");
         }
-        throw new UsageException("--limit " + option + " (expected: at least 1)");
+        return (int) Math.min(limit, Integer.MAX_VALUE);
     }
 
     /** The argument for the body; {@code -} stands for the standard input. */
@@ -314,13 +334,16 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
         return answer.status() >= 400;
     }
 
-    private int exitCode(Answer answer) {
-        JsonElement detail = answer.body().get("detail");
-        messages.println(
-                "mqttctl: " + (detail == null ? "status " + answer.status() : Printer.printable(detail.getAsString())));
-        if (answer.status() == 401
-                && api.token().isEmpty()
-                && String.valueOf(detail).contains("Bearer")) {
+    private int exitCode(Arguments arguments, Answer answer) {
+        String detail = answer.body().get("detail") instanceof JsonPrimitive text
+                ? withFileName(arguments, text.getAsString())
+                : "status " + answer.status();
+        messages.println("mqttctl: " + Printer.printable(detail));
+        // Only the gateway knows some ranges, such as the longest delay.
+        if (answer.status() == 400 && arguments.command().options().contains(detail.split(":", 2)[0])) {
+            return WRONG_USAGE;
+        }
+        if (answer.status() == 401 && api.token().isEmpty() && detail.contains("Bearer")) {
             messages.println(
                     "mqttctl: sign in with mqttctl login NAME, set MQTT_ADMIN_TOKEN, or run as the user of the gateway");
         }

@@ -2,11 +2,12 @@
 package org.apache.rocketmq.mqtt.api.ctl;
 
 import java.io.Console;
-import java.io.IOException;
-import java.util.ArrayList;
+import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The program behind {@code bin/mqttctl}. */
 public final class CtlMain {
@@ -14,32 +15,49 @@ public final class CtlMain {
     private CtlMain() {}
 
     public static void main(String[] arguments) {
-        List<String> line = new ArrayList<>(List.of(arguments));
-        if (line.isEmpty() || line.get(0).equals("help") || line.contains("--help")) {
-            System.out.print(help());
-            System.exit(line.isEmpty() ? Ctl.WRONG_USAGE : 0);
-        }
-        if (line.equals(List.of("completion"))) {
-            System.out.print(Syntax.completion());
-            System.exit(0);
-        }
-        System.exit(run(line, System.getenv()));
+        System.exit(run(List.of(arguments), System.getenv(), System.out, System.err));
     }
 
-    private static int run(List<String> line, Map<String, String> environment) {
+    /** Mistakes in the line are named first, so they need no gateway. Returns the exit code. */
+    static int run(List<String> line, Map<String, String> environment, PrintStream out, PrintStream messages) {
         try {
-            if (line.contains("import") && Arguments.parse(line).options().containsKey("print")) {
-                // a translation needs no gateway
-                return new Ctl("", "", System.out, System.err, CtlMain::confirm).run(line);
+            Optional<HelpRequest> help = HelpRequest.in(line);
+            if (help.isPresent()) {
+                return help.get().answer(out, messages);
             }
-            return Ctl.of(environment, System.out, System.err, CtlMain::confirm).run(line);
-        } catch (UsageException e) {
-            System.err.println("mqttctl: " + e.getMessage());
-            return Ctl.WRONG_USAGE;
-        } catch (IOException e) {
-            System.err.println("mqttctl: token: " + e);
-            return Ctl.FAILED;
+            if (line.equals(List.of("completion"))
+                    || line.equals(List.of("completion", "bash"))
+                    || line.equals(List.of("completion", "zsh"))) {
+                out.print(Syntax.completion());
+                return 0;
+            }
+            Arguments arguments = Arguments.parse(line);
+            if (arguments.values().contains(HelpRequest.SHORT) && !line.contains(Syntax.END_OF_OPTIONS)) {
+                messages.println("mqttctl: -h is taken as an argument here; --help describes the command");
+            }
+            Ctl ctl = arguments.options().containsKey("print") // a translation needs no gateway
+                    ? new Ctl("", "", out, messages, CtlMain::confirm)
+                    : Ctl.of(environment, out, messages, CtlMain::confirm);
+            return ctl.run(arguments);
+        } catch (CommandException e) {
+            return e.report(messages);
+        } catch (OutOfMemoryError e) { // bin/mqttctl gives the JVM a small heap
+            messages.println("mqttctl: out of memory (expected: a smaller file, or a list with --limit)");
+            return ExitCode.FAILED;
+        } catch (RuntimeException e) {
+            messages.println("mqttctl: an answer or an input was not understood" + placeOf(e)
+                    + " (expected: a gateway of this release; otherwise this is a bug, please report it)");
+            return ExitCode.FAILED;
         }
+    }
+
+    /** For the report of a bug. */
+    private static String placeOf(RuntimeException failure) {
+        return Stream.of(failure.getStackTrace())
+                .filter(frame -> frame.getClassName().startsWith("org.apache.rocketmq."))
+                .findFirst()
+                .map(frame -> ", at " + frame.getFileName() + ":" + frame.getLineNumber())
+                .orElse("");
     }
 
     /** From Java 22 on, there is a console without a terminal, which reads nothing. */
@@ -55,34 +73,6 @@ public final class CtlMain {
 
     /** The text of {@code mqttctl help}. */
     public static String help() {
-        StringBuilder help = new StringBuilder("usage: mqttctl COMMAND [ARGUMENT...] [--OPTION VALUE...]\n\n");
-        for (Command command : Commands.ALL) {
-            help.append("  ")
-                    .append(command.usage())
-                    .append("\n      ")
-                    .append(command.help())
-                    .append('\n');
-        }
-        return help.append("""
-              completion
-                  prints a script for bash and zsh that completes commands and options
-              --version
-                  prints the version of this program
-
-            options:  -o table|json|jsonl   format of the output
-                      --yes                 answers questions with yes
-                      --tenant NAME         works within a tenant, with the names that its clients use
-                      --                    all that follows are arguments
-            VALUE:    follows a space or "=", as in --limit=5
-            BODY:     - stands for the standard input, also as PASSWORD, URL, --secretFile or --tokenFile
-
-            environment (default: the gateway of this installation):
-              MQTT_ADMIN_URL          such as http://127.0.0.1:9090
-              MQTT_ADMIN_TOKEN        token, or
-              MQTT_ADMIN_TOKEN_FILE   file that contains it; both go before mqttctl login
-              MQTT_ADMIN_CERTIFICATE  PEM file of the gateway's certificate
-
-            exit codes: 1 failed, 3 gateway not reachable, 4 not found, 64 wrong usage
-            """).toString();
+        return Help.everything();
     }
 }

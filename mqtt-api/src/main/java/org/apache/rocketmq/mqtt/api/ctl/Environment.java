@@ -3,11 +3,16 @@ package org.apache.rocketmq.mqtt.api.ctl;
 
 import com.google.gson.JsonElement;
 import java.io.IOException;
-import java.net.URL;
+import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.api.imports.IoFailure;
+import org.apache.rocketmq.mqtt.common.file.EncodingException;
+import org.apache.rocketmq.mqtt.common.file.FileText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,18 +32,21 @@ record Environment(Map<String, String> variables) {
     /** Name of the token that the configuration of a gateway has for monitoring systems. */
     private static final String OF_MONITORING = "adminToken";
 
+    private static final int MAX_PORT = 65_535;
+
     private String get(String name) {
         return variables.getOrDefault(name, "");
     }
 
-    /** @throws IOException if a file with a token cannot be read */
-    ApiClient client() throws IOException {
+    /** @throws CommandException if there is no gateway to ask, or a variable is wrong */
+    ApiClient client() {
         if (get(URL).isEmpty()) {
-            throw new UsageException(
-                    "no gateway runs in this installation (expected: MQTT_HOME, if it has a home folder of its own, or "
-                            + URL + ", and " + TOKEN_FILE + " or " + TOKEN + ")");
+            throw new CommandException(
+                    ExitCode.NOT_REACHABLE,
+                    "no gateway runs in this installation (expected: bin/mqtt.sh start; MQTT_HOME, if it has a home"
+                            + " folder of its own; or " + URL + ", and " + TOKEN_FILE + " or " + TOKEN + ")");
         }
-        if (!get(URL).matches("https?://\\S+")) {
+        if (!isUrl(get(URL))) {
             throw new UsageException(URL + ": " + get(URL) + " (expected: such as http://127.0.0.1:9090)");
         }
         if (override() == null) {
@@ -48,8 +56,17 @@ record Environment(Map<String, String> variables) {
         return !get(TOKEN).isEmpty() && hasLocalToken() && isOfMonitoring(client) ? withoutToken() : client;
     }
 
+    private static boolean isUrl(String text) {
+        try {
+            URI url = new URI(text);
+            return text.matches("https?://[^/].*") && url.toURL().getPort() <= MAX_PORT;
+        } catch (URISyntaxException | MalformedURLException | IllegalArgumentException e) { // the caller names it
+            return false;
+        }
+    }
+
     /** A sign-in that has ended is still sent: the command must not silently run as the gateway's own admin. */
-    private ApiClient withoutToken() throws IOException {
+    private ApiClient withoutToken() {
         return client(login().exists() ? login().secret() : hasLocalToken() ? read(get(LOCAL_TOKEN_FILE)) : "");
     }
 
@@ -72,12 +89,25 @@ record Environment(Map<String, String> variables) {
         return new Login(folder.resolve("mqttctl").resolve(ApiClient.encode(get(URL))), override());
     }
 
-    private static String read(String file) throws IOException {
-        return file.isEmpty() ? "" : Files.readString(Path.of(file)).strip();
+    private static String read(String file) {
+        try {
+            return FileText.of(Files.readAllBytes(Path.of(file))).strip();
+        } catch (IOException e) {
+            throw new CommandException(
+                    ExitCode.FAILED, file + ": " + IoFailure.of(e) + " (expected: a file with a token)");
+        } catch (EncodingException e) {
+            throw new CommandException(ExitCode.FAILED, file + ", " + e.getMessage());
+        }
     }
 
     private ApiClient client(String token) {
-        return new ApiClient(get(URL), token, get(CERTIFICATE).isEmpty() ? null : Path.of(get(CERTIFICATE)));
+        if (token.strip().lines().count() > 1) { // not repeated, because it is a secret
+            throw new CommandException(ExitCode.FAILED, "the token has several lines (expected: one)");
+        }
+        return new ApiClient(
+                get(URL).replaceFirst("/+$", ""),
+                token.strip(),
+                get(CERTIFICATE).isEmpty() ? null : Path.of(get(CERTIFICATE)));
     }
 
     /** The gateway has a key with the same variable. In its container, the variable is meant for the gateway. */

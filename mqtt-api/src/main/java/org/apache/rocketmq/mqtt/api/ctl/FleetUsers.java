@@ -7,15 +7,13 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.Objects;
 import org.apache.rocketmq.mqtt.api.imports.ImportedUser;
+import org.apache.rocketmq.mqtt.api.imports.NameList;
 import org.apache.rocketmq.mqtt.api.imports.Secret;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 
@@ -28,41 +26,34 @@ final class FleetUsers {
     /** No shell, URL or command of a modem needs an escape for them. */
     private static final String CHARACTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
-    private static final Pattern OUTER_SPACES = Pattern.compile("^\\h+|\\h+$");
-
+    private static final int MAX_FAULTS = 20;
     private static final int PASSWORD_LENGTH = 22;
     private static final int SALT_LENGTH = 12;
 
     private final Arguments arguments;
-    private final PrintStream out;
+    private final PasswordOutput out;
     private final PrintStream messages;
     private final SecureRandom random = new SecureRandom();
 
     /** Of the users that are not stored yet. */
     private final Map<String, String> passwords = new HashMap<>();
 
-    private long printed;
-
-    private record Name(String place, String text) {}
-
     FleetUsers(Arguments arguments, PrintStream out, PrintStream messages) {
         this.arguments = arguments;
-        this.out = out;
+        this.out = new PasswordOutput(out, arguments.output());
         this.messages = messages;
     }
 
     /** @return whether each name has got a password */
     boolean run(ApiClient api) throws IOException {
-        if (!arguments.output().equals("table")) {
-            throw new UsageException(
-                    "--output: " + arguments.output() + " (expected: none, this command prints lines NAME:PASSWORD)");
-        }
-        List<Name> names = namesIn(arguments.values().get(0));
+        String file = arguments.values().get(0);
+        List<NameList.Line> names = namesIn(file);
         ImportCalls calls = new ImportCalls(api, arguments.options().get("reason"));
-        try (ProgressBar progress = new ProgressBar(messages, names.size())) {
+        try (out;
+                ProgressBar progress = new ProgressBar(messages, names.size())) {
             UserUpload upload = new UserUpload(
                     calls, arguments.options().containsKey("overwrite"), progress, this::tell, this::print);
-            names.forEach(name -> upload.add(newUser(name)));
+            names.forEach(name -> upload.add(newUser(file + ":" + name.number(), name.text())));
             boolean unused = upload.finish(new JsonObject());
         } catch (ImportCalls.RefusedException e) {
             tell(String.valueOf(e.getMessage()));
@@ -70,44 +61,40 @@ final class FleetUsers {
             tell(incomplete());
             throw e.getCause();
         }
-        tell(printed + " of " + names.size() + " names have got a password");
-        return printed == names.size();
+        tell(out.count() + " of " + names.size() + " names have got a password");
+        return out.count() == names.size();
     }
 
-    private static List<Name> namesIn(String file) {
-        List<Name> names = new ArrayList<>();
-        Set<String> known = new HashSet<>();
-        List<String> lines = JsonBody.textOf(file)
-                .lines()
-                .map(line -> OUTER_SPACES.matcher(line).replaceAll(""))
-                .toList();
-        for (int i = 0; i < lines.size(); i++) {
-            Name name = new Name(file + ":" + (i + 1), lines.get(i));
-            if (name.text.isEmpty() || name.text.startsWith("#")) {
-                continue;
-            }
-            if (name.text.contains(":")) { // not repeated, because it may be a line with a password
-                throw new UsageException(name.place + ": a colon (expected: only a name; for a tenant, --tenant)");
-            }
-            if (!known.add(name.text)) {
-                throw new UsageException(name.place + ": " + name.text + " again (expected: each name once)");
-            }
-            names.add(name);
+    /** Checks all lines, so that a wrong file stores nothing. */
+    private List<NameList.Line> namesIn(String file) {
+        NameList list = new NameList(JsonBody.textOf(file));
+        int faults = list.faults().size();
+        if (faults > 0) {
+            list.faults().stream()
+                    .limit(MAX_FAULTS)
+                    .forEach(fault -> tell(file + ":" + fault.number() + ": " + fault.text()));
+            throw new UsageException("nothing was stored, because " + faults + (faults == 1 ? " line is" : " lines are")
+                    + " refused" + (faults > MAX_FAULTS ? "; these were the first " + MAX_FAULTS : ""));
         }
-        if (names.isEmpty()) {
+        NameList.Line header = list.header();
+        if (header != null) {
+            tell("note: " + file + ":" + header.number() + ": " + header.text()
+                    + " is taken as a header, not as a name");
+        }
+        if (list.names().isEmpty()) {
             throw new UsageException(file + ": no names (expected: one in each line)");
         }
-        return names;
+        return list.names();
     }
 
-    private ImportedUser newUser(Name name) {
+    private ImportedUser newUser(String place, String name) {
         String password = randomText(PASSWORD_LENGTH);
         String salt = randomText(SALT_LENGTH);
-        passwords.put(name.text, password);
+        passwords.put(name, password);
         Base64.Encoder base64 = Base64.getEncoder();
         String hash = "$sha256$suffix$" + base64.encodeToString(salt.getBytes(StandardCharsets.US_ASCII)) + "$"
                 + base64.encodeToString(Sha256.of(password + salt));
-        return new ImportedUser(name.place, name.text, new Secret(hash, true));
+        return new ImportedUser(place, name, new Secret(hash, true));
     }
 
     private String randomText(int length) {
@@ -118,16 +105,14 @@ final class FleetUsers {
 
     /** Only a password that is stored is printed. */
     private void print(ImportedUser stored) {
-        out.writeBytes((stored.name() + ":" + passwords.remove(stored.name()) + System.lineSeparator())
-                .getBytes(StandardCharsets.UTF_8));
-        if (out.checkError()) {
+        if (!out.print(stored.name(), Objects.requireNonNull(passwords.remove(stored.name())))) {
             throw new ImportCalls.RefusedException("the passwords cannot be written. " + incomplete());
         }
-        printed++;
     }
 
     private String incomplete() {
-        return printed + " passwords were printed. Up to " + UserUpload.MAX_USERS + " further users may be stored with"
+        return out.count() + " passwords were printed. Up to " + UserUpload.MAX_USERS
+                + " further users may be stored with"
                 + " passwords that nobody has (expected: the command again with --overwrite, for the names that were"
                 + " not printed)";
     }

@@ -83,7 +83,7 @@ final class Import {
             return false;
         } catch (UncheckedIOException e) {
             tell("the import is not complete, and can be repeated");
-            throw new IOException(e.getMessage(), e);
+            throw e.getCause();
         }
     }
 

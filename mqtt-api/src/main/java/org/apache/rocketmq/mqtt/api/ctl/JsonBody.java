@@ -6,10 +6,14 @@ import com.google.gson.JsonObject;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.api.imports.IoFailure;
 import org.apache.rocketmq.mqtt.common.file.EncodingException;
 import org.apache.rocketmq.mqtt.common.file.FileText;
 
@@ -23,10 +27,12 @@ final class JsonBody {
     static final String FILE = "File";
 
     private static final String INPUT = "-";
+    private static final Pattern SIZE = Pattern.compile("(\\d{1,9}) ?([kmg])(?:i?b)?");
 
     private final JsonObject json = new JsonObject();
     private final JsonObject bridge = new JsonObject();
     private boolean hasReadInput;
+    private boolean isOfBytes;
 
     private JsonBody() {}
 
@@ -50,7 +56,8 @@ final class JsonBody {
         switch (parameter) {
             case Command.PASSWORD -> json.addProperty("password", value.equals(INPUT) ? password() : value);
             case "URL" -> json.addProperty("url", value.equals(INPUT) ? firstLine(INPUT) : value);
-            case "LIMIT" -> json.addProperty("limit", value.equals("unlimited") ? "-1" : value);
+            case "KIND" -> isOfBytes = value.contains("byte");
+            case "LIMIT" -> json.addProperty("limit", limit(value));
             case Command.TEXT_FILE -> json.addProperty("text", contents(value));
             case "FILTER" -> json.addProperty("filter", value);
             case Command.FILTERS -> {
@@ -61,6 +68,15 @@ final class JsonBody {
             case Command.DIRECTED_FILTERS -> addDirectedFilters(values);
             default -> {} // it is in the path
         }
+    }
+
+    /** Sizes are in powers of 1024, as in the configuration. */
+    private String limit(String text) {
+        Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
+        if (isOfBytes && size.matches()) {
+            return Long.toString(Long.parseLong(size.group(1)) << (10 * ("kmg".indexOf(size.group(2)) + 1)));
+        }
+        return text.equals("unlimited") ? "-1" : text;
     }
 
     private void addDirectedFilters(List<String> values) {
@@ -132,12 +148,13 @@ final class JsonBody {
         try {
             byte[] bytes = file.equals(INPUT) ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file));
             return FileText.of(bytes);
-        } catch (NoSuchFileException e) {
-            throw new UsageException(file + ": no such file (expected: a file that can be read)");
+        } catch (InvalidPathException e) {
+            throw new UsageException(
+                    file + ": no name of a file here (expected: a locale with UTF-8, such as LANG=C.UTF-8)");
         } catch (EncodingException e) {
             throw new UsageException(file + ", " + e.getMessage());
         } catch (IOException e) {
-            throw new UsageException(e + " (expected: a file that can be read)");
+            throw new UsageException(file + ": " + IoFailure.of(e) + " (expected: a file that can be read)");
         }
     }
 }

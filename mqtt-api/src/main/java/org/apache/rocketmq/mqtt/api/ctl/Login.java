@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.rocketmq.mqtt.api.ctl.ApiClient.Answer;
+import org.apache.rocketmq.mqtt.api.imports.IoFailure;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.jspecify.annotations.Nullable;
 
@@ -30,11 +31,15 @@ record Login(Path file, @Nullable String override) {
         return Files.exists(file);
     }
 
-    String secret() throws IOException {
+    String secret() {
         if (!exists()) {
             throw new UsageException("you are not signed in (expected: mqttctl login NAME)");
         }
-        return Files.readString(file).strip();
+        try {
+            return Files.readString(file).strip();
+        } catch (IOException e) {
+            throw new CommandException(ExitCode.FAILED, file + ": " + IoFailure.of(e) + " (expected: your sign-in)");
+        }
     }
 
     Answer run(Arguments arguments, ApiClient gateway, PrintStream messages) throws IOException {
@@ -68,7 +73,8 @@ record Login(Path file, @Nullable String override) {
             Files.createDirectories(file.getParent());
             AtomicFile.writeSecret(file, secret.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            throw new UsageException(e + " (expected: HOME or XDG_CONFIG_HOME names a folder that can be written)");
+            throw new UsageException(file + ": " + IoFailure.of(e)
+                    + " (expected: HOME or XDG_CONFIG_HOME names a folder that can be written)");
         }
     }
 

@@ -10,7 +10,7 @@ final class OperatorCommands {
 
     static final Command LOGIN = Command.post("login NAME", "/sign-in")
             .help("signs you in for later commands; reads the password from the terminal or the standard input");
-    static final Command LOGOUT = Command.delete("logout", "/session").help("ends that sign-in");
+    static final Command LOGOUT = Command.delete("logout", "/session").help("ends your sign-in");
     static final Command PASSWORD =
             Command.put("password", "/password").help("changes your password; reads the present one, then the new one");
 

@@ -23,7 +23,7 @@ record Printer(PrintStream out) {
     private static final int PAYLOAD_IN_TABLE = 60;
 
     /**
-     * Prints a line for each item, with aligned columns. Omits columns without any value.
+     * Prints a line for each item, with aligned columns. Omits columns without any value, unless there is no item.
      *
      * @param columns names of properties, such as {@code connection.address}; {@code value=connects} sets the heading
      */
@@ -42,7 +42,7 @@ record Printer(PrintStream out) {
                 isEmpty &= cell.isEmpty();
                 width = Math.max(width, cell.length());
             }
-            if (!isEmpty || columns.indexOf(column) == 0) {
+            if (!isEmpty || items.isEmpty() || columns.indexOf(column) == 0) {
                 cells.add(0, heading);
                 for (int i = 0; i < cells.size(); i++) {
                     lines.set(

@@ -7,6 +7,9 @@ import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 
 /** The commands for the quotas of users. */
 final class QuotaCommands {
+    static final String KINDS =
+            String.join(", ", Stream.of(QuotaKind.values()).map(QuotaKind::tag).toList());
+
     static final List<Command> ALL = List.of(
             Command.get("quotas list", "/quotas")
                     .options("user", "limit")
@@ -14,12 +17,7 @@ final class QuotaCommands {
                     .help("the limits and the use of users; * stands for every user without a limit of its own"),
             Command.put("quotas set USER KIND LIMIT", "/quotas/{user}/{kind}")
                     .options("reason")
-                    .help("limits a user, or each with '*', to a number or 'unlimited'; KIND: "
-                            + String.join(
-                                    ", ",
-                                    Stream.of(QuotaKind.values())
-                                            .map(QuotaKind::tag)
-                                            .toList())),
+                    .help("limits a user, or each with '*', to a number or 'unlimited'"),
             Command.delete("quotas delete USER KIND", "/quotas/{user}/{kind}")
                     .options("reason")
                     .help("removes a limit; that of every user applies again"),

@@ -58,9 +58,12 @@ record RuleUpload(ImportCalls calls, Consumer<String> messages) {
         }
         stored.getAsJsonArray("warnings").forEach(warning -> messages.accept("warning: " + warning.getAsString()));
         noteOtherImports(lines, files);
-        if (!hasLastRule(lines)) {
+        boolean hasRules =
+                files.values().stream().anyMatch(contents -> !contents.rules().isEmpty());
+        boolean allowsOtherwise = stored.get("allowsOtherwise").getAsBoolean();
+        if (!hasLastRule(lines) && (hasRules || allowsOtherwise)) {
             messages.accept("note: a request that no rule matches is "
-                    + (stored.get("allowsOtherwise").getAsBoolean() ? "allowed" : "denied")
+                    + (allowsOtherwise ? "allowed" : "denied")
                     + " (expected: deny both or allow both as the last rule, as in the source)");
         }
         return stored.get("rules").getAsLong();

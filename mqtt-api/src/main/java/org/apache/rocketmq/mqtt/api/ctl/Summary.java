@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.api.ctl;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,19 @@ final class Summary {
                 .forEach(each -> List.of("reason", "brokerProblems", "metadataProblems", "warnings")
                         .forEach(each.getAsJsonObject()::remove));
         summary.add("problems", merged(summary.getAsJsonArray("problems")));
+        return summary;
+    }
+
+    /** With the memory of the gateways in megabytes. */
+    static JsonObject ofCluster(JsonObject cluster) {
+        JsonObject summary = cluster.deepCopy();
+        for (JsonElement gateway : summary.getAsJsonArray("gateways")) {
+            gateway.getAsJsonObject()
+                    .asMap()
+                    .replaceAll((name, value) -> name.endsWith("Bytes")
+                            ? new JsonPrimitive(Math.round(value.getAsDouble() / (1 << 20)) + " MB")
+                            : value);
+        }
         return summary;
     }
 

@@ -18,8 +18,8 @@ import picocli.CommandLine.ParseResult;
 final class Syntax {
 
     private static final String PROGRAM = "mqttctl";
-    private static final String END_OF_OPTIONS = "--";
-    private static final List<String> OF_ALL_COMMANDS = List.of("output", "yes", "tenant");
+    static final String END_OF_OPTIONS = "--";
+    static final List<String> OF_ALL_COMMANDS = List.of("output", "yes", "tenant");
 
     private Syntax() {}
 
@@ -69,7 +69,7 @@ final class Syntax {
 
     private static OptionSpec reading(String name, Map<String, String> options) {
         OptionSpec.Builder option = option(name);
-        if (!Command.isFlag(name)) {
+        if (!Option.isFlag(name)) {
             option.parameterConsumer((rest, spec, command) -> options.put(name, valueOf(name, rest)));
         }
         return option.build();
@@ -78,7 +78,7 @@ final class Syntax {
     /** The error can then name the options of the command, which may follow. */
     private static void readUnknown(String option, List<String> rest, Map<String, String> options) {
         String[] parts = option.substring(2).split("=", 2);
-        options.put(parts[0], parts.length == 2 ? parts[1] : valueOf(parts[0], rest));
+        options.put(parts[0], parts.length == 2 || rest.isEmpty() ? "" : valueOf(parts[0], rest));
     }
 
     /**
@@ -97,7 +97,7 @@ final class Syntax {
         if (name.equals("output")) {
             return OptionSpec.builder("-o", "--output").type(String.class).completionCandidates(Arguments.OUTPUTS);
         }
-        return OptionSpec.builder("--" + name).type(Command.isFlag(name) ? boolean.class : String.class);
+        return OptionSpec.builder("--" + name).type(Option.isFlag(name) ? boolean.class : String.class);
     }
 
     /** A script for bash and zsh that completes commands and options. */
@@ -108,12 +108,17 @@ final class Syntax {
             for (String word : command.words().split(" ", -1)) {
                 syntax = subcommand(syntax, word);
             }
-            for (String name : Stream.concat(command.options().stream(), OF_ALL_COMMANDS.stream())
-                    .toList()) {
+            for (String name : command.options()) {
+                List<String> choices = Option.of(command, name).value().choices();
+                // The script names the list of choices by the label, so each option needs its own.
+                OptionSpec.Builder option = option(name).paramLabel(name);
+                syntax.addOption((choices.isEmpty() ? option : option.completionCandidates(choices)).build());
+            }
+            for (String name : OF_ALL_COMMANDS) {
                 syntax.addOption(option(name).build());
             }
         }
-        program.addSubcommand("help", CommandSpec.create()).addSubcommand("completion", CommandSpec.create());
+        Help.firstWords().forEach(word -> subcommand(program, word));
         return AutoComplete.bash(PROGRAM, new CommandLine(program));
     }
 

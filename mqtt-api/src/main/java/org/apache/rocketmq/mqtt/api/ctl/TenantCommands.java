@@ -18,20 +18,20 @@ final class TenantCommands {
                     .help("adds a tenant, or sets the TLS server names that lead to it, separated by commas"),
             Command.put("tenants limit NAME KIND LIMIT", TENANT + "/quotas/{kind}")
                     .options("reason")
-                    .help("limits a tenant as a whole, to a number or 'unlimited'; KIND: as for quotas set"),
+                    .help("limits a tenant as a whole, to a number or 'unlimited'"),
             Command.put("tenants assign NAME USER", TENANT + "/users/{user}")
                     .options("reason")
                     .help("lets an existing user log in to a tenant, with the same name and password"),
             Command.delete("tenants unassign NAME USER", TENANT + "/users/{user}")
                     .options("reason")
-                    .help("ends that"),
+                    .help("takes a user out of a tenant again"),
             Command.put("tenants suspend NAME", TENANT + "/suspension")
                     .options("reason")
                     .help("disconnects and refuses the clients of a tenant; its data stays")
                     .confirmed("Disconnect all clients of the tenant NAME?"),
             Command.delete("tenants resume NAME", TENANT + "/suspension")
                     .options("reason")
-                    .help("ends that"),
+                    .help("lets the clients of a suspended tenant connect again"),
             Command.delete("tenants delete NAME", TENANT)
                     .options("reason")
                     .help("deletes a tenant with its data")

@@ -2,11 +2,11 @@
 package org.apache.rocketmq.mqtt.api.ctl;
 
 /** The arguments are wrong. The message names the argument and what was expected. */
-final class UsageException extends RuntimeException {
+final class UsageException extends CommandException {
 
     private static final long serialVersionUID = 1L;
 
     UsageException(String message) {
-        super(message);
+        super(ExitCode.WRONG_USAGE, message);
     }
 }

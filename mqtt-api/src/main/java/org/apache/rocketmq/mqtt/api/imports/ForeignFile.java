@@ -4,11 +4,11 @@ package org.apache.rocketmq.mqtt.api.imports;
 import java.io.IOException;
 import java.io.LineNumberReader;
 import java.io.Reader;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.file.EncodingException;
@@ -26,6 +26,7 @@ public record ForeignFile(Path path, HashKind hashes, String namespace) {
     private static final Pattern HASH =
             Pattern.compile("\\$(6|7|2[aby]|argon2id|scram-sha-256|(pbkdf2-)?(md5|sha\\d+))\\$\\S+\\$[\\w+/.=]{22,}");
     private static final Pattern JSON = Pattern.compile("(?m)^[\\[{]\\s*[{\"]");
+    private static final Pattern MAC_ADDRESS_FIRST = Pattern.compile(NameList.MAC_ADDRESS + ":");
     private static final Pattern OWN_RULE = Pattern.compile("(allow|deny)\\s");
 
     /**
@@ -50,16 +51,15 @@ public record ForeignFile(Path path, HashKind hashes, String namespace) {
                             == 0) {
                 contents.fault(
                         "1",
-                        "neither users nor rules (expected: lines of user:hash, a table with the column user_id, rules, dynamic-security.json, or a data export of EMQX)",
+                        "neither users nor rules (expected: lines of user:hash, a table with the header username,password or the column user_id, rules, dynamic-security.json, or a data export of EMQX)",
                         false);
             }
         } catch (EncodingException e) {
             contents.fault(e.line(), e.reason(), true);
-        } catch (IOException | IllegalArgumentException e) {
-            contents.fault(
-                    " cannot be read",
-                    e instanceof FileSystemException || e.getMessage() == null ? e.toString() : e.getMessage(),
-                    true);
+        } catch (IOException e) {
+            contents.fault(" cannot be read", IoFailure.of(e), true);
+        } catch (IllegalArgumentException e) {
+            contents.fault(" cannot be read", e.getMessage(), true);
         }
         return contents;
     }
@@ -77,8 +77,8 @@ public record ForeignFile(Path path, HashKind hashes, String namespace) {
                 EmqxRules.read(text.lines().collect(Collectors.joining("\n")), contents);
             } else if (JSON.matcher(beginning).find()) {
                 new EmqxJson(text, hashes, contents).read();
-            } else if (sample.stream().anyMatch(EmqxCsv::isHeader)) {
-                EmqxCsv.read(text, hashes, contents);
+            } else if (sample.stream().anyMatch(UserTable::isHeader)) {
+                UserTable.read(text, hashes, contents);
             } else if (HASH.matcher(beginning).find()) {
                 readPasswords(text, contents);
             } else if (sample.stream().anyMatch(RuleText::isOfMosquitto)) {
@@ -106,8 +106,18 @@ public record ForeignFile(Path path, HashKind hashes, String namespace) {
                 .toList();
     }
 
+    static boolean isHash(String text) {
+        return HASH.matcher(text).matches();
+    }
+
     private static boolean endsWithHash(String line) {
-        return HASH.matcher(line.substring(line.lastIndexOf(':') + 1).strip()).matches();
+        return isHash(line.substring(line.lastIndexOf(':') + 1).strip());
+    }
+
+    /** The index of the colon before a password in clear text. The name may be a MAC address. */
+    private static int endOfName(String line) {
+        Matcher address = MAC_ADDRESS_FIRST.matcher(line);
+        return address.lookingAt() ? address.end() - 1 : line.indexOf(':');
     }
 
     private void readPasswords(LineNumberReader text, Contents contents) throws IOException {
@@ -117,7 +127,7 @@ public record ForeignFile(Path path, HashKind hashes, String namespace) {
             }
             // a name may contain colons if a hash follows it
             boolean isHash = endsWithHash(line);
-            int colon = isHash ? line.lastIndexOf(':') : line.indexOf(':');
+            int colon = isHash ? line.lastIndexOf(':') : endOfName(line);
             String secret = line.substring(colon + 1).strip();
             if (colon < 0 || !(isHash || hashes.isPlain())) {
                 contents.fault(

@@ -62,6 +62,26 @@ final class CommandsTest {
     }
 
     @Test
+    void anOptionTakesAllValuesThatTheGatewayLists() {
+        for (Command command : Commands.ALL) {
+            if (operation(command).get("parameters") instanceof JsonArray parameters) {
+                for (JsonElement each : parameters) {
+                    String name = each.getAsJsonObject().get("name").getAsString();
+                    if (command.options().contains(name)
+                            && each.getAsJsonObject().getAsJsonObject("schema").get("enum")
+                                    instanceof JsonArray values) {
+                        assertThat(Option.of(command, name).value().choices())
+                                .as("%s --%s", command.words(), name)
+                                .hasSameElementsAs(values.asList().stream()
+                                        .map(JsonElement::getAsString)
+                                        .toList());
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
     void theGatewayKnowsAllOptions() {
         assertThat(Commands.ALL)
                 .filteredOn(command -> !command.path().equals(Commands.IMPORT.path()))

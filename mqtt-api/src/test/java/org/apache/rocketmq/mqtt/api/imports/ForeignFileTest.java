@@ -46,6 +46,45 @@ final class ForeignFileTest {
                         fault -> faults.add(fault.replace(file + ":", "")));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "username,password\nann,\"a,b\"\n",
+                "\uFEFFsep=;\r\nName;Password;User Name\r\nAnn Lee;a,b;ann\r\n;;\r\n",
+                "\"user\"\t\"password\"\n\"ann\"\t\"a,b\"",
+                "用户名,密码\nann,\"a,b\"\n"
+            })
+    void readsATableOfNamesAndPasswords(String text) throws IOException {
+        read(text);
+
+        assertThat(users).containsExactly("ann:a,b");
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    void takesNoHashInSuchATableForAPassword() throws IOException {
+        String bcrypt = "$2b$10$" + "a".repeat(53);
+        Path file = Files.writeString(folder.resolve("file"), "username,password\nann," + bcrypt + "\nbob,\n");
+        List<Secret> secrets = new ArrayList<>();
+
+        new ForeignFile(file, HashKind.AUTO, "").read(user -> secrets.add(user.secret()), faults::add);
+
+        assertThat(secrets).containsExactly(new Secret(bcrypt, true));
+        assertThat(faults).singleElement().asString().contains("file:3: no password");
+
+        read(("username,password\nann," + HEX).getBytes(StandardCharsets.UTF_8), new HashKind("md5", "disable"));
+        assertThat(users).singleElement().asString().startsWith("ann:$md5$");
+    }
+
+    @Test
+    void keepsAMacAddressBeforeAPasswordTogether() throws IOException {
+        Path file = Files.writeString(folder.resolve("file"), "a4:cf:12:0b:33:01:secret\nann:a:b\n");
+
+        new ForeignFile(file, new HashKind("plain", "any"), "").read(user -> users.add(user.name()), faults::add);
+
+        assertThat(users).containsExactly("a4:cf:12:0b:33:01", "ann");
+    }
+
     @Test
     void ordersTheRulesOfMosquittoAsItAsksThem() throws IOException {
         assertThat(read("""
