@@ -17,10 +17,11 @@ final class PageOrigin {
 
     private PageOrigin() {}
 
-    /** Null for a local page, and for a client that is no browser and so sends no origin. */
+    /** Names the origin of another page. Null for a local page, and for a client that is no browser and so sends no origin. */
     static @Nullable String foreignIn(HttpRequest request) {
         return request.headers().getAll(HttpHeaderNames.ORIGIN).stream()
                 .filter(origin -> !LOCAL.matcher(origin).matches())
+                .map(origin -> origin.equals("null") ? "a file or a sandbox" : origin)
                 .findFirst()
                 .orElse(null);
     }

@@ -155,7 +155,8 @@ final class FailedHandshakesTest {
         for (String foreign : List.of(
                 "https://example.org", "http://localhost.example.org", "http://127.0.0.1.example.org:80", "null")) {
             assertThat(answerToPage("local", foreign)).startsWith("HTTP/1.1 403 ");
-            expect(RefusalReason.PROTOCOL_ERROR, "request refused: a page from " + foreign + " (expected: ");
+            String named = foreign.replace("null", "a file or a sandbox");
+            expect(RefusalReason.PROTOCOL_ERROR, "request refused: a page from " + named + " (expected: ");
         }
         for (String local : List.of("http://localhost:3000", "https://127.0.0.1", "http://[::1]:80")) {
             assertThat(answerToPage("local", local)).startsWith("HTTP/1.1 101 ");
