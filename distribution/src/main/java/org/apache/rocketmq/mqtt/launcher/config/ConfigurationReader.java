@@ -54,7 +54,6 @@ public final class ConfigurationReader {
             ListenerKeys.TLS_CRL,
             ListenerKeys.PROXY_FROM);
 
-    private final Path directory;
     private final Path home;
     private final List<String> faults = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
@@ -65,8 +64,7 @@ public final class ConfigurationReader {
 
     private boolean hasPredecessorKeys;
 
-    private ConfigurationReader(Path directory, Path home) {
-        this.directory = directory;
+    private ConfigurationReader(Path home) {
         this.home = home;
     }
 
@@ -82,7 +80,7 @@ public final class ConfigurationReader {
      * @throws ConfigurationException with all faults
      */
     static Configuration read(Path directory, Path home, Map<String, String> environment) {
-        ConfigurationReader reader = new ConfigurationReader(directory, home);
+        ConfigurationReader reader = new ConfigurationReader(home);
         for (ConfigFile file : ConfigFile.values()) {
             reader.readFile(file, directory.resolve(file.fileName()));
         }
