@@ -18,7 +18,7 @@ final class BatchLimit {
 
     static final int MOST = 16 * FEWEST;
 
-    /** For the batches of all readers of a gateway. */
+    /** For the batches of all readers of the services' topics. A {@link TopicFollower} counts its own. */
     static final long MOST_BYTES = 24 << 20;
 
     /** The aim for the time that a batch takes. */

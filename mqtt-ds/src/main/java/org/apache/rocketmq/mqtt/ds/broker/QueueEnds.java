@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
+import org.apache.rocketmq.mqtt.ds.internal.Allowance;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.admin.ConsumeStats;
@@ -42,13 +43,12 @@ final class QueueEnds {
     private final Broker broker;
     private final BrokerConnections connections;
     private final Function<String, CompletionStage<Long>> single;
+    private final Allowance singles;
     private final Map<String, CompletableFuture<Long>> waiting = new LinkedHashMap<>();
 
     /** Whether a shared request is planned or under way. */
     private boolean isSharing;
 
-    private long secondEndsAtNanos;
-    private int singles;
     private long refusedUntilNanos;
 
     /** @param single asks for the end of one queue */
@@ -56,8 +56,8 @@ final class QueueEnds {
         this.broker = broker;
         this.connections = connections;
         this.single = single;
-        this.secondEndsAtNanos = connections.host.nanos();
-        this.refusedUntilNanos = secondEndsAtNanos;
+        this.refusedUntilNanos = connections.host.nanos();
+        this.singles = new Allowance(SINGLE_PER_SECOND, TimeUnit.SECONDS, connections.host.nanos());
     }
 
     /** 0 if the queue does not exist. */
@@ -79,13 +79,9 @@ final class QueueEnds {
 
     private boolean goesAlone(String queue) {
         long now = connections.host.nanos();
-        if (now - secondEndsAtNanos >= 0) {
-            secondEndsAtNanos = now + TimeUnit.SECONDS.toNanos(1);
-            singles = 0;
-        }
         return queue.contains(RequestHeaders.TOPIC_SEPARATOR)
                 || now - refusedUntilNanos < 0
-                || (!isSharing && singles++ < SINGLE_PER_SECOND);
+                || (!isSharing && singles.tryTake(now));
     }
 
     private void askSoon() {

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,30 +43,12 @@ public final class EventLoops {
         return null;
     }
 
-    /**
-     * One loop after the other, for work that belongs to no client. The result runs a task at once if it is called on its
-     * loop. So it does if there are no loops, and when they have stopped, because the task may have to fail its messages.
-     */
+    /** One loop after the other, for work that belongs to no client. Without loops, the caller runs the tasks. */
     public Executor next() {
         EventLoop[] all = loops;
-        if (all.length == 0) {
-            return Runnable::run;
-        }
-        EventLoop loop = all[Math.floorMod(handedOut.getAndIncrement(), all.length)];
-        return task -> {
-            if (loop.inEventLoop() || !tryPost(loop, task)) {
-                task.run();
-            }
-        };
-    }
-
-    private static boolean tryPost(EventLoop loop, Runnable task) {
-        try {
-            loop.execute(task);
-            return true;
-        } catch (RejectedExecutionException stopped) {
-            return false;
-        }
+        return all.length == 0
+                ? Runnable::run
+                : new OwnerLoop(all[Math.floorMod(handedOut.getAndIncrement(), all.length)]);
     }
 
     /** Always in the same order. */

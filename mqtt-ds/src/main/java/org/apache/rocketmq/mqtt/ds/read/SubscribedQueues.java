@@ -53,6 +53,7 @@ import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.fetch.SharedEntries;
 import org.apache.rocketmq.mqtt.ds.fetch.SharedReads;
+import org.apache.rocketmq.mqtt.ds.internal.Allowance;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.read.RecentArrivals.Arrival;

@@ -14,12 +14,13 @@ import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
 import org.apache.rocketmq.mqtt.ds.broker.SendResponse;
+import org.apache.rocketmq.mqtt.ds.internal.OwnerLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stores messages without light queues. Messages that arrive while a queue has {@value #MOST_REQUESTS} requests in
  * flight are sent together as one RocketMQ batch, so that the rate of messages does not depend on the rate of requests.
- * Each event loop counts for itself, so that the answers reach the thread of their clients. Only {@link SendLoop}s call it.
+ * Each event loop counts for itself, so that the answers reach the thread of their clients. Only {@link OwnerLoop}s call it.
  */
 final class BatchSender {
 
@@ -92,7 +93,7 @@ final class BatchSender {
         return lanes.computeIfAbsent(new LaneKey(queue, loops.ofCaller()), Lane::new);
     }
 
-    private record LaneKey(QueueAddress queue, SendLoop loop) {}
+    private record LaneKey(QueueAddress queue, OwnerLoop loop) {}
 
     private CompletionStage<List<SendResponse>> request(QueueAddress queue, List<Content> messages) {
         return messages.size() == 1
@@ -143,7 +144,7 @@ final class BatchSender {
     private final class Lane {
 
         private final QueueAddress queue;
-        private final SendLoop loop;
+        private final OwnerLoop loop;
         private final ArrayDeque<Chunk> waiting = new ArrayDeque<>();
         private int requests;
 

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerProgress;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.internal.OwnerLoop;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
 import org.apache.rocketmq.mqtt.ds.send.keys.ConfirmedEnds;
 import org.apache.rocketmq.mqtt.ds.send.keys.IndexCoverage;
@@ -78,7 +79,7 @@ final class DuplicateCheck {
             Meters meters,
             Duration patience) {
         this.patience = patience;
-        Executor owner = new SendLoop(calls.sends().loop());
+        Executor owner = new OwnerLoop(calls.sends().loop());
         this.calls = calls;
         this.refresh = refresh;
         this.confirmedEnds = new ConfirmedEnds(calls, owner);

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.send;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiFunction;
+import org.apache.rocketmq.mqtt.ds.internal.OwnerLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,11 +17,11 @@ final class Owners<K, T> {
 
     /** State that only its loop uses. */
     abstract static class Owner<T> {
-        final SendLoop loop;
+        final OwnerLoop loop;
         private volatile long posted; // changed only while the map computes its key
         private long taken; // an owner without a pause can pass 2^32 items within a day
 
-        Owner(SendLoop loop) {
+        Owner(OwnerLoop loop) {
             this.loop = loop;
         }
 

@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.HeldSends;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.ds.internal.OwnerLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SendBarrier implements LayoutSwitch {
 
-    private final Supplier<SendLoop> loopOfCaller;
+    private final Supplier<OwnerLoop> loopOfCaller;
     private final AtomicInteger running = new AtomicInteger();
     private final List<Lane> lanes = new CopyOnWriteArrayList<>(); // changed under this
     private volatile Layout layout;
@@ -38,17 +39,17 @@ final class SendBarrier implements LayoutSwitch {
     /** The held work that one loop will start. It ends when it is empty. Guarded by the barrier. */
     private static final class Lane {
 
-        final SendLoop loop;
+        final OwnerLoop loop;
         final Set<@Nullable ClientId> publishers = new HashSet<>();
         final List<Work> held = new ArrayList<>();
 
-        Lane(SendLoop loop) {
+        Lane(OwnerLoop loop) {
             this.loop = loop;
         }
     }
 
     /** Until the first {@link #release}, the routes decide. */
-    SendBarrier(BrokerChoice choice, Supplier<SendLoop> loopOfCaller) {
+    SendBarrier(BrokerChoice choice, Supplier<OwnerLoop> loopOfCaller) {
         this.layout = new Layout(choice, Set.of());
         this.loopOfCaller = loopOfCaller;
     }
@@ -76,7 +77,7 @@ final class SendBarrier implements LayoutSwitch {
     }
 
     private synchronized boolean addIfHeld(@Nullable ClientId publisher, Work work) {
-        SendLoop loop = loopOfCaller.get();
+        OwnerLoop loop = loopOfCaller.get();
         Lane lane = laneOf(publisher, loop);
         if (lane == null) {
             if (finished == null) {
@@ -90,7 +91,7 @@ final class SendBarrier implements LayoutSwitch {
     }
 
     /** A publisher stays in its lane, even if it calls from another loop. */
-    private @Nullable Lane laneOf(@Nullable ClientId publisher, SendLoop loop) {
+    private @Nullable Lane laneOf(@Nullable ClientId publisher, OwnerLoop loop) {
         Lane ofLoop = null;
         for (Lane lane : lanes) {
             if (lane.publishers.contains(publisher)) {

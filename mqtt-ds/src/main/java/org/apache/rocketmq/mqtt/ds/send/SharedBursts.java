@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.internal.OwnerLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +36,8 @@ final class SharedBursts {
     private final Senders senders;
     private final BurstWriter writer;
     private final Meters.Counter stored;
-    private final Map<SendLoop, Ready> ready = new ConcurrentHashMap<>();
-    private final Map<SendLoop, Ready> patient = new ConcurrentHashMap<>();
+    private final Map<OwnerLoop, Ready> ready = new ConcurrentHashMap<>();
+    private final Map<OwnerLoop, Ready> patient = new ConcurrentHashMap<>();
 
     /** A topic or broker that cannot store must not hold back the messages for others. */
     record Destination(String parent, Broker broker) {}
@@ -52,7 +53,7 @@ final class SharedBursts {
 
     /** Runs a sequence when its loop, which calls this, has handled all input that is there. */
     void runAfterInput(PublisherSequence sequence) {
-        SendLoop loop = sequence.loop;
+        OwnerLoop loop = sequence.loop;
         if (loop == senders.context().loops().main) { // it has no input of clients to share
             loop.post(sequence::run);
             return;
@@ -71,7 +72,7 @@ final class SharedBursts {
 
     /** The publishers on one event loop that wait to store a message. */
     private final class Ready {
-        private final SendLoop loop;
+        private final OwnerLoop loop;
         private final Gathering gathering;
         /** Messages that end a wait. */
         private final int enough;
@@ -89,7 +90,7 @@ final class SharedBursts {
         /** Makes the timers and answers of an earlier start void. */
         private long starts;
 
-        Ready(SendLoop loop, long longestWaitMillis, int enough, Consumer<PublisherSequence> withoutBurst) {
+        Ready(OwnerLoop loop, long longestWaitMillis, int enough, Consumer<PublisherSequence> withoutBurst) {
             this.withoutBurst = withoutBurst;
             this.loop = loop;
             this.gathering =

@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.internal.OwnerLoop;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,10 +55,10 @@ final class StoredReferences implements BrokerListener {
     private static final class Latest {
         private final Deque<Entry> entries = new ArrayDeque<>();
         private final Broker broker;
-        private final SendLoop loop;
+        private final OwnerLoop loop;
         private long bytes;
 
-        Latest(Broker broker, SendLoop loop) {
+        Latest(Broker broker, OwnerLoop loop) {
             this.broker = broker;
             this.loop = loop;
         }
@@ -112,7 +113,7 @@ final class StoredReferences implements BrokerListener {
     }
 
     private void add(Outgoing.Stored stored, Entry entry) {
-        SendLoop loop = senders.context().loops().ofCaller();
+        OwnerLoop loop = senders.context().loops().ofCaller();
         loop.execute(() -> {
             Latest own = latestOf(stored.broker(), loop);
             own.add(entry);
@@ -122,7 +123,7 @@ final class StoredReferences implements BrokerListener {
         });
     }
 
-    private Latest latestOf(Broker broker, SendLoop loop) {
+    private Latest latestOf(Broker broker, OwnerLoop loop) {
         for (Latest each : latest) {
             if (each.broker.equals(broker) && each.loop == loop) {
                 return each;

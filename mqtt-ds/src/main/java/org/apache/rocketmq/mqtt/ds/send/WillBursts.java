@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.internal.OwnerLoop;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 
 /**
@@ -22,7 +23,7 @@ final class WillBursts {
     private static final int MOST_FLIGHTS = 2;
     private static final int BURSTS_IN_FLIGHT = 4;
 
-    private final SendLoop loop;
+    private final OwnerLoop loop;
     private final Senders senders;
     private final BurstWriter writer;
 

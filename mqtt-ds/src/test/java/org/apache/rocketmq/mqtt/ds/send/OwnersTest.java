@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.ds.internal.OwnerLoop;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -61,7 +62,7 @@ final class OwnersTest {
 
     private final class Recorder extends Owners.Owner<String> {
         Recorder() {
-            super(new SendLoop(thread));
+            super(new OwnerLoop(thread));
             created.add(this);
         }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.ds.internal.OwnerLoop;
 import org.junit.jupiter.api.Test;
 
 final class SendBarrierTest {
@@ -19,7 +20,7 @@ final class SendBarrierTest {
 
     private final EmbeddedChannel one = new EmbeddedChannel();
     private final EmbeddedChannel two = new EmbeddedChannel();
-    private SendLoop caller = new SendLoop(one.eventLoop());
+    private OwnerLoop caller = new OwnerLoop(one.eventLoop());
     private final SendBarrier barrier = new SendBarrier(BrokerChoice.FIRST_LEVEL, () -> caller);
     private final List<String> started = new ArrayList<>();
 
@@ -54,7 +55,7 @@ final class SendBarrierTest {
     void heldWorkStartsOnTheLoopOfItsPublishersFirstCall() {
         hold();
         send(PUMP, "first");
-        caller = new SendLoop(two.eventLoop());
+        caller = new OwnerLoop(two.eventLoop());
         send(VALVE, "other");
         send(PUMP, "second");
 

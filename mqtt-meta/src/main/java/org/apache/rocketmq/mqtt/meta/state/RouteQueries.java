@@ -88,12 +88,12 @@ record RouteQueries(TableStore store) {
 
     /** Dead nodes are read last, because a node can die meanwhile. */
     private Set<String> nodes() {
-        Set<String> owners = new LinkedHashSet<>();
+        Set<String> names = new LinkedHashSet<>();
         store.rows(Table.NODES, Table.NONE, Table.NONE, Integer.MAX_VALUE)
                 .keySet()
-                .forEach(name -> owners.add(Keys.text(name)));
-        owners.addAll(StateTransaction.storedHead(store).ending.keySet());
-        return owners;
+                .forEach(name -> names.add(Keys.text(name)));
+        names.addAll(StateTransaction.storedHead(store).ending.keySet());
+        return names;
     }
 
     private void addPresent(Kind kind, List<String> keys, String owner, List<RouteRow> found) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.send;
+package org.apache.rocketmq.mqtt.ds.internal;
 
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.Executor;
@@ -7,15 +7,15 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** A thread that owns state of the sends. A task that is given to it on that thread runs at once. */
-final class SendLoop implements Executor {
+/** A thread that owns state of sends or of a reader. A task that is given to it on that thread runs at once. */
+public final class OwnerLoop implements Executor {
     private final EventExecutor thread;
 
-    SendLoop(EventExecutor thread) {
+    public OwnerLoop(EventExecutor thread) {
         this.thread = thread;
     }
 
-    boolean isCurrent() {
+    public boolean isCurrent() {
         return thread.inEventLoop();
     }
 
@@ -29,7 +29,7 @@ final class SendLoop implements Executor {
     }
 
     /** Like {@link #post}, after some time. */
-    void postAfter(long millis, Runnable task) {
+    public void postAfter(long millis, Runnable task) {
         try {
             // Netty logs the exception of an executed task, but not that of a scheduled one.
             Future<?> unused = thread.schedule(() -> post(task), millis, TimeUnit.MILLISECONDS);
@@ -39,7 +39,7 @@ final class SendLoop implements Executor {
     }
 
     /** Runs a task behind those that wait, when the thread has handled all input that is there. */
-    void post(Runnable task) {
+    public void post(Runnable task) {
         try {
             thread.execute(task);
         } catch (RejectedExecutionException stopped) {

@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.read;
+package org.apache.rocketmq.mqtt.ds.internal;
 
 import java.util.concurrent.TimeUnit;
 
 /** Allows something a number of times in each second or minute. Guarded by this. */
-final class Allowance {
+public final class Allowance {
 
     private final int most;
     private final long periodNanos;
     private long sinceNanos;
     private int taken;
 
-    Allowance(int most, TimeUnit period, long nowNanos) {
+    public Allowance(int most, TimeUnit period, long nowNanos) {
         this.most = most;
         this.periodNanos = period.toNanos(1);
         this.sinceNanos = nowNanos;
     }
 
-    synchronized boolean tryTake(long nowNanos) {
+    public synchronized boolean tryTake(long nowNanos) {
         if (nowNanos - sinceNanos >= periodNanos) {
             sinceNanos = nowNanos;
             taken = 0;
