@@ -20,6 +20,7 @@ RocketMQ opens its ports for replication on all addresses of the host; docs/inte
   --front   MQTT clients connect through a front, and must not notice planned restarts and drains
   --rocketmq FOLDER       lib/ of a release of RocketMQ 5; failover needs it
   --upgrade-from FOLDER   begin on this earlier distribution, and upgrade one process after another
+  --go-back               with that, return to the earlier one while compatibleWith is set, and then upgrade again
   stress    subscribers that never read and a flood of messages, without faults
   cross     compare latencies between and within gateways, without faults
   front     heap and latency of a front; restarts and scaling of gateways under 10,000 connections

@@ -56,7 +56,7 @@ record Effects(Cluster cluster) {
         switch (fault.kind()) {
             case FAILOVER -> Wait.until("both replicas are in sync", cluster.rocketmq()::areReplicasInSync);
             case READ_ONLY, FULL_DISK -> awaitRegistered(Node.named(fault.target()));
-            case EMPTY_DISK, UPGRADE -> {
+            case EMPTY_DISK, UPGRADE, GO_BACK -> {
                 for (Node member : cluster.layout().nodes(Role.META)) {
                     awaitReady(member);
                 }
@@ -132,6 +132,12 @@ record Effects(Cluster cluster) {
                         () -> startUntilReady(node));
             case UPGRADE ->
                 new Effect(name, then(process::stop, () -> upgrade(node)), sleep, () -> startUntilReady(node));
+            case GO_BACK ->
+                new Effect(
+                        name,
+                        then(process::stop, () -> cluster.install(node, Stage.FORMER)),
+                        sleep,
+                        () -> startUntilReady(node));
             case CUT, SILENCE, SLOW, RESTART, DRAIN ->
                 throw new IllegalArgumentException(fault + " (expected: a fault of a process)");
         };

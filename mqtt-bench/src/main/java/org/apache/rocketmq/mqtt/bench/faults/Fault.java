@@ -40,6 +40,8 @@ record Fault(int number, int atMillis, int lastsMillis, Kind kind, String target
         EMPTY_DISK(0, 15_000),
         /** One restart of a rolling upgrade. */
         UPGRADE,
+        /** One restart on the way back to the former release. */
+        GO_BACK,
         /** SIGTERM and a new start of gateways behind a front. */
         RESTART,
         /** A gateway behind a front is drained, and then accepts clients again. */
@@ -64,7 +66,7 @@ record Fault(int number, int atMillis, int lastsMillis, Kind kind, String target
         boolean isLoss() {
             return switch (this) {
                 case KILL, PAUSE, CUT, SILENCE, FAILOVER, EMPTY_DISK -> true;
-                case SLOW, STOP, READ_ONLY, FULL_DISK, STARVE, UPGRADE, RESTART, DRAIN -> false;
+                case SLOW, STOP, READ_ONLY, FULL_DISK, STARVE, UPGRADE, GO_BACK, RESTART, DRAIN -> false;
             };
         }
 
@@ -73,8 +75,12 @@ record Fault(int number, int atMillis, int lastsMillis, Kind kind, String target
             return this == RESTART || this == DRAIN;
         }
 
+        boolean changesRelease() {
+            return this == UPGRADE || this == GO_BACK;
+        }
+
         private boolean isAlone() {
-            return this == UPGRADE || isPlanned();
+            return changesRelease() || isPlanned();
         }
 
         boolean hitsLinks() {

@@ -52,7 +52,7 @@ final class FaultInjector {
             while (fault.waitsFor(lasting())) {
                 Pacer.sleep(0.02);
             }
-            if (fault.kind() != Fault.Kind.UPGRADE && System.nanoTime() - begin > duration.toNanos()) {
+            if (!fault.kind().changesRelease() && System.nanoTime() - begin > duration.toNanos()) {
                 System.err.printf("the time is over before fault %d of %d%n", fault.number(), schedule.size());
                 break;
             }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.bench.faults.Fault.Kind;
 import org.jspecify.annotations.Nullable;
 
@@ -41,12 +42,17 @@ record FaultSchedule(int gateways, int brokers, Replication replication, boolean
     List<Fault> make(long seed, int millis, int gapMillis, Set<Kind> kinds) {
         Random random = new Random(seed);
         List<Kind> choices =
-                kinds.stream().filter(kind -> kind != Kind.UPGRADE).sorted().toList();
+                kinds.stream().filter(kind -> !kind.changesRelease()).sorted().toList();
         List<Fault> faults = new ArrayList<>();
         int at = gapMillis / 2 + random.nextInt(gapMillis / 2 + 1);
-        for (String target : kinds.contains(Kind.UPGRADE) ? upgrade() : List.<String>of()) {
-            faults.add(new Fault(faults.size() + 1, at, 0, Kind.UPGRADE, target, 0, 0));
-            at += gapMillis;
+        if (kinds.contains(Kind.GO_BACK)) {
+            at = addRestarts(faults, Kind.UPGRADE, targets(Kind.UPGRADE), at, gapMillis);
+            at = addRestarts(faults, Kind.GO_BACK, targets(Kind.GO_BACK), at, gapMillis);
+        }
+        if (kinds.contains(Kind.UPGRADE)) {
+            at = addRestarts(faults, Kind.UPGRADE, targets(Kind.UPGRADE), at, gapMillis);
+            // The gateways start again, without compatibleWith.
+            at = addRestarts(faults, Kind.UPGRADE, numbered("gateway", gateways), at, gapMillis);
         }
         while (at < millis && !choices.isEmpty()) {
             Fault fault = fault(random, faults, at, choices);
@@ -56,6 +62,14 @@ record FaultSchedule(int gateways, int brokers, Replication replication, boolean
             at += gapMillis + random.nextInt(gapMillis + 1);
         }
         return faults;
+    }
+
+    /** Returns when the next fault may begin. */
+    private static int addRestarts(List<Fault> faults, Kind kind, List<String> targets, int atMillis, int gapMillis) {
+        for (int i = 0; i < targets.size(); i++) {
+            faults.add(new Fault(faults.size() + 1, atMillis + i * gapMillis, 0, kind, targets.get(i), 0, 0));
+        }
+        return atMillis + targets.size() * gapMillis;
     }
 
     /**
@@ -110,12 +124,8 @@ record FaultSchedule(int gateways, int brokers, Replication replication, boolean
         return null;
     }
 
-    /** The members, then the gateways, then the gateways again without {@code compatibleWith}. */
-    private List<String> upgrade() {
-        List<String> targets = new ArrayList<>(Collections.nCopies(Layout.MEMBERS, Targets.NEXT_MEMBER));
-        targets.addAll(numbered("gateway", gateways));
-        targets.addAll(numbered("gateway", gateways));
-        return targets;
+    private static List<String> inOrder(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 
     private List<String> targets(Kind kind) {
@@ -125,7 +135,12 @@ record FaultSchedule(int gateways, int brokers, Replication replication, boolean
             case FAILOVER -> List.of(Layout.REPLICATED.toString());
             case READ_ONLY, FULL_DISK, STARVE -> numbered("broker", brokers);
             case EMPTY_DISK -> List.of(Targets.LEADER, Targets.FOLLOWER);
-            case UPGRADE -> upgrade();
+            case UPGRADE ->
+                inOrder(Collections.nCopies(Layout.MEMBERS, Targets.NEXT_MEMBER), numbered("gateway", gateways));
+            case GO_BACK ->
+                inOrder(
+                        numbered("gateway", gateways),
+                        Collections.nCopies(Layout.MEMBERS, Targets.NEXT_UPGRADED_MEMBER));
             case RESTART, DRAIN -> numbered("gateway", gateways);
         };
     }

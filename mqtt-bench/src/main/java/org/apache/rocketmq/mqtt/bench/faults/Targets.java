@@ -19,6 +19,9 @@ record Targets(Cluster cluster) {
     /** The next member of an upgrade: the leader is the last. */
     static final String NEXT_MEMBER = "meta-next";
 
+    /** The next member on the way back: the leader is the last. */
+    static final String NEXT_UPGRADED_MEMBER = "meta-next-upgraded";
+
     /** In controller mode, the replica of the first broker that is not its master. */
     static final String REPLICA = "broker-1-slave";
 
@@ -38,12 +41,8 @@ record Targets(Cluster cluster) {
             case FOLLOWER ->
                 leader(cluster.nextGroup())
                         .flatMap(leader -> other(cluster.layout().groupOf(leader), leader));
-            case NEXT_MEMBER -> {
-                Optional<Node> leader = leader(cluster.layout().root());
-                yield cluster.layout().root().stream()
-                        .filter(member -> cluster.stage(member) == Stage.FORMER)
-                        .min(Comparator.comparing(member -> leader.equals(Optional.of(member))));
-            }
+            case NEXT_MEMBER -> nextMember(Stage.FORMER);
+            case NEXT_UPGRADED_MEMBER -> nextMember(Stage.COMPATIBLE);
             case REPLICA ->
                 await(this::master).flatMap(master -> other(cluster.layout().replicas(), master));
             default -> {
@@ -51,6 +50,13 @@ record Targets(Cluster cluster) {
                 yield elected && node.equals(Layout.REPLICATED) ? await(this::master) : Optional.of(node);
             }
         };
+    }
+
+    private Optional<Node> nextMember(Stage stage) {
+        Optional<Node> leader = leader(cluster.layout().root());
+        return cluster.layout().root().stream()
+                .filter(member -> cluster.stage(member) == stage)
+                .min(Comparator.comparing(member -> leader.equals(Optional.of(member))));
     }
 
     /** The links of "from>to", between processes of one kind in both directions. "To" may be a kind of process. */

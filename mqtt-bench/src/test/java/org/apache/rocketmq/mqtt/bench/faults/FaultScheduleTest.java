@@ -123,7 +123,7 @@ class FaultScheduleTest {
 
     @Test
     void upgradesTheMembersThenTheGatewaysTwiceBeforeAnyOtherFault() {
-        List<Fault> faults = schedule(7, 5_000, EnumSet.allOf(Kind.class));
+        List<Fault> faults = schedule(7, 5_000, EnumSet.complementOf(EnumSet.of(Kind.GO_BACK)));
         assertThat(faults.subList(0, 9))
                 .allMatch(fault -> fault.kind() == Kind.UPGRADE)
                 .extracting(Fault::target)
@@ -138,8 +138,20 @@ class FaultScheduleTest {
                         "gateway-2",
                         "gateway-3");
         assertThat(faults.subList(9, faults.size()).stream().map(Fault::kind).distinct())
-                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(EnumSet.of(Kind.UPGRADE)));
+                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(EnumSet.of(Kind.UPGRADE, Kind.GO_BACK)));
         assertThat(SCHEDULE.make(7, 1_000, 5_000, EnumSet.of(Kind.UPGRADE))).hasSize(9);
+    }
+
+    @Test
+    void goesBackInTheOppositeOrderWhileTheWayIsOpenAndThenUpgradesAgain() {
+        List<Fault> faults = SCHEDULE.make(7, 1_000, 5_000, EnumSet.of(Kind.UPGRADE, Kind.GO_BACK));
+
+        assertThat(faults).hasSize(6 + 6 + 9);
+        assertThat(faults.subList(6, 12))
+                .allMatch(fault -> fault.kind() == Kind.GO_BACK)
+                .extracting(Fault::family)
+                .containsExactly("gateway", "gateway", "gateway", "meta", "meta", "meta");
+        assertThat(faults.subList(12, 21)).allMatch(fault -> fault.kind() == Kind.UPGRADE);
     }
 
     @Test
