@@ -107,8 +107,10 @@ public final class OrphanedBursts implements Duties.Duty {
                         .thenCompose(isFirst -> bookmarks.load(PREFIX))
                         .thenAccept(restored::putAll);
             }
-            boolean acknowledgesAtSlave =
-                    senders.settings().awaitSlave() || broker.capabilities().waitsForSlave();
+            // A SYNC_MASTER is not enough. When its slave is late, it still stores the reference and says so, and the
+            // gateway acknowledges the burst. A failover to that slave then loses the reference. See
+            // BrokerFailuresTest.aBurstArrivesIfASynchronousSlaveLacksItsReferenceAndItsGatewayEnds.
+            boolean acknowledgesAtSlave = senders.settings().awaitSlave() || broker.showsOnlyCopiedMessages();
             Set<String> living = BurstIds.livingWriters(directories.nodes());
             Search last = searches.get(broker);
             long now = broker.host().nanos();

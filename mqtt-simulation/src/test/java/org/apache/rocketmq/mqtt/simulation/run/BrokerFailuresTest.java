@@ -299,6 +299,20 @@ final class BrokerFailuresTest {
         assertOnlyEntriesAreLost(Duration.ofSeconds(7));
     }
 
+    /** The master gives up on its slave after three seconds, and the gateway then acknowledges the burst. */
+    @Test
+    void aBurstArrivesIfASynchronousSlaveLacksItsReferenceAndItsGatewayEnds() {
+        at(6_500, new Action.Leave(READER, Connection.End.DISCONNECTED, 25_000, 1));
+        at(
+                7_000,
+                new Action.Publish(
+                        WRITER, new Content(List.of("a/x/0", "a/x/1", "a/x/0", "a/x/1"), 1, Content.Option.NONE, 0)));
+        crash(11_000, 0);
+        fault(11_000, BrokerFault.FAILOVER, 5_000);
+
+        assertOnlyEntriesAreLost(Duration.ofSeconds(7), Replication.SYNC_SLAVE, Duration.ofSeconds(6));
+    }
+
     @Test
     void aCommandArrivesIfItsCopyIsLostWithAllGateways() {
         at(6_500, new Action.Leave(READER, Connection.End.DISCONNECTED, 20_000, 1));
@@ -309,12 +323,16 @@ final class BrokerFailuresTest {
         assertOnlyEntriesAreLost(Duration.ofSeconds(7));
     }
 
-    /** Stops the replication later and later, until the slave has the messages. It then lacks their entry. */
     private void assertOnlyEntriesAreLost(Duration sent) {
+        assertOnlyEntriesAreLost(sent, Replication.ASYNC_SLAVE, Duration.ofSeconds(3));
+    }
+
+    /** Stops the replication later and later, until the slave has the messages. It then lacks their entry. */
+    private void assertOnlyEntriesAreLost(Duration sent, Replication replication, Duration lagLasts) {
         for (Duration cut = sent; cut.compareTo(sent.plusMillis(20)) < 0; cut = cut.plusNanos(400_000)) {
-            Step lag = new StorageFault(cut, Target.master(0), BrokerFault.REPLICATION_LAG, Duration.ofSeconds(3));
+            Step lag = new StorageFault(cut, Target.master(0), BrokerFault.REPLICATION_LAG, lagLasts);
             steps.add(lag);
-            Map<String, Long> counts = assertNoFindings(Replication.ASYNC_SLAVE).counts();
+            Map<String, Long> counts = assertNoFindings(replication).counts();
             steps.remove(lag);
             assertThat(counts.keySet()).noneMatch(key -> key.equals("lost excused: BROKER_LOST_ENTRY"));
             if (counts.get(Run.LOST_ENTRIES) > 0) {
