@@ -58,6 +58,15 @@ tests:
         eval_time: 23m
         exp_samples: [{labels: '{alertname="MqttMetadataAway"}', value: 1}]
 
+  - name: the loss of the metadata causes its alert if scrapes are more frequent than retries
+    interval: 5s
+    input_series:
+      - {series: 'mqtt_meta_entry_retries_total{job="mqtt-gateway",instance="one"}', values: '0x2 1x2 2x2 3x2 4x2 5x2 6x2 7x2 8x2 9x2 10x2 11x2 12x2 13x2 14x2 15x2 16x2'}
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 4m
+        exp_samples: [{labels: '{alertname="MqttMetadataAway"}', value: 1}]
+
   - name: each problem causes its alert
     interval: 1m
     input_series:

@@ -354,8 +354,9 @@ groups:
   - name: mqtt-metadata
     rules:
       - alert: MqttMetadataAway
-        # Only the last two samples count, so the retries during an election cause no alert.
-        expr: irate(mqtt_meta_entry_retries_total[3m]) > 0
+        # Only the last samples count, so the retries during an election cause no alert. An entry is repeated every ten
+        # seconds, so with frequent scrapes the last two samples can be equal.
+        expr: irate(mqtt_meta_entry_retries_total[3m]) > 0 or rate(mqtt_meta_entry_retries_total[45s]) > 0
         for: 2m
         labels: {severity: critical}
         annotations:
