@@ -86,7 +86,7 @@ final class MemberConnection implements MemberLink, MemberProbes.Target {
             case ENTRY -> RaftClientRequest.writeRequestType();
             case QUERY, ROUTES -> RaftClientRequest.readRequestType(false);
             // The library's own refusal of a follower would end the connection. The state machine's does not.
-            case LEADER_CHECK -> RaftClientRequest.staleReadRequestType(0);
+            case LEADER_CHECK -> RaftClientRequest.staleReadRequestType(RaftMembers.ANY_INDEX);
         };
         return partition
                 .idFrom(peer.getAddress())
@@ -116,7 +116,7 @@ final class MemberConnection implements MemberLink, MemberProbes.Target {
             CompletionStage<RaftClientReply> unused = partition
                     .idFrom(peer.getAddress())
                     .thenCompose(id ->
-                            send(id, lane, RaftClientRequest.staleReadRequestType(0), RaftMembers.message(request)))
+                            send(id, lane, RaftClientRequest.staleReadRequestType(RaftMembers.ANY_INDEX), RaftMembers.message(request)))
                     .whenComplete((reply, fault) -> {
                         probing.remove(lane);
                         LOG.trace("probed member={} lane={}", peer, lane, fault);

@@ -55,9 +55,6 @@ public final class PartitionAdminClient {
     /** Several heartbeats, and longer than a follower waits for its leader. */
     private static final long RECENT_MILLIS = 2_000;
 
-    /** With 0, a new member would refuse until it has its first entry, and so look unreachable. */
-    private static final long ANY_INDEX = -1;
-
     private final Host host;
     private final AdminConnections connections;
     private final Duration patience;
@@ -218,7 +215,7 @@ public final class PartitionAdminClient {
     /** Lets a member answer from what it has, also if it does not lead. */
     Answer query(String address, RaftGroupId partition, Query query) throws IOException {
         byte[] request = MemberRequest.CODEC.encode(new MemberRequest.RunQuery(query));
-        RaftClientReply reply = send(address, partition, RaftClientRequest.staleReadRequestType(ANY_INDEX), request);
+        RaftClientReply reply = send(address, partition, RaftClientRequest.staleReadRequestType(RaftMembers.ANY_INDEX), request);
         return MetaCodec.ANSWER.decode(reply.getMessage().getContent().asReadOnlyByteBuffer());
     }
 

@@ -32,6 +32,9 @@ public final class RaftMembers {
     /** The name of a single member inside a gateway, which no other process can reach. */
     static final String ALONE = "alone";
 
+    /** For a stale read. With 0, a new member would refuse until it has its first entry, and so look unreachable. */
+    public static final long ANY_INDEX = -1;
+
     private RaftMembers() {}
 
     /** The names of the members in a configuration. */
