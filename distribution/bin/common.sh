@@ -425,7 +425,7 @@ start() {
         [ -z "$STARTED" ] || stop_role embedded >/dev/null
         exit "$code"
     fi
-    sed '/^api /d' "$(ready_file "$MAIN")" # that line is for bin/mqttctl
+    cat "$(ready_file "$MAIN")"
     warn_of_full_disk
     say "pid $PID, logs in $LOGS"
     write_archives_later

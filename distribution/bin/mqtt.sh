@@ -12,7 +12,8 @@ usage: mqtt.sh check
        mqtt.sh backup FILE | restore [--metadata-only] FILE
 
   check         checks whether the RocketMQ cluster in conf/ is ready for a gateway, and prints the commands for
-                necessary changes; exit code 0 if no change is necessary, 1 otherwise; while a trial runs, it checks that
+                necessary changes; exit code 0 if no change is necessary, 1 otherwise; without NAMESRV_ADDR, it checks
+                a trial that runs
   start         starts the gateway, and returns when clients can connect; with clusterNodes, it also returns when the
                 process has to wait for other nodes or RocketMQ, and prints for what
     --embedded    also starts a RocketMQ name server and broker on 127.0.0.1, for trials; opens WebSocket on port
@@ -117,7 +118,10 @@ start_embedded() {
 
 if [ "${1:-}" = check ]; then
     [ $# -eq 1 ] || die "check: $2 (expected: no option; it checks the RocketMQ cluster that conf/ names)" 64
-    if running embedded; then use_embedded; fi
+    # A user who names a cluster wants to know about that one, also beside a trial.
+    if running embedded && [ -z "${MQTT_NAMESRV_ADDR:-}" ] && ! grep -Eqs '^[^#!]*NAMESRV_ADDR' "$CONF/service.conf"; then
+        use_embedded
+    fi
     # A large file of users needs more than the heap of other commands.
     run_java "$INSTALL/lib/*:$HOME_DIR/ext/*" -Xmx4g -Dlogback.configurationFile=logback-check.xml \
         org.apache.rocketmq.mqtt.launcher.check.CheckMain "$CONF" "$HOME_DIR"

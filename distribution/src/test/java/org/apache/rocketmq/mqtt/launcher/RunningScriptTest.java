@@ -95,7 +95,7 @@ final class RunningScriptTest {
         assertThat(started.output())
                 .contains("ready: mqtt tcp://127.0.0.1:", "WARN maxConn: 100000000, but this process may open ")
                 .containsPattern("\nconsole http://127.0.0.1:\\d+/console/, sign in with the token in .*admin-token\n")
-                .doesNotContain("\napi ");
+                .contains("\napi http://127.0.0.1:");
         assertThat(installed.home().resolve("logs/gateway.log"))
                 .content()
                 .contains("/console/")
