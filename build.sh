@@ -34,7 +34,7 @@ CDPATH='' cd -P "$(dirname "$0")" || exit 1
 # FULL is the last file that the full build writes, and RESULT must exist after either build.
 if [ "$PART" = gateway ]; then
     MODULE=distribution FULL='distribution/target/rocketmq-mqtt-*.tar.gz' RESULT=distribution/target/rocketmq-mqtt/lib
-    SOURCES='conf docs/example distribution/bin' MODULES='mqtt-common mqtt-embedded mqtt-ds mqtt-cs mqtt-amqp mqtt-meta mqtt-api mqtt-example distribution'
+    SOURCES='conf docs distribution/bin' MODULES='mqtt-common mqtt-embedded mqtt-ds mqtt-cs mqtt-amqp mqtt-meta mqtt-api mqtt-example distribution'
 elif [ "$PART" = simulation ]; then
     MODULE=mqtt-simulation FULL='mqtt-simulation/target/mqtt-simulation-*.jar' RESULT=mqtt-simulation/target
     SOURCES=mqtt-common/src/test MODULES='mqtt-common mqtt-ds mqtt-cs mqtt-amqp mqtt-meta mqtt-api distribution mqtt-simulation'
