@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.internal.codec.Nearest;
 
 /** Finds the key or the value that a user probably means. */
 final class Suggestions {

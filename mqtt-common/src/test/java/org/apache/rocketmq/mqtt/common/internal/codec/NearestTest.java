@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.launcher.config;
+package org.apache.rocketmq.mqtt.common.internal.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
