@@ -90,7 +90,9 @@ public final class FaultTest implements Scenario {
                 case "full-disk" -> kinds.add(Kind.FULL_DISK);
                 case "starve" -> kinds.add(Kind.STARVE);
                 case "empty-disk" -> kinds.add(Kind.EMPTY_DISK);
-                case "all" -> kinds.addAll(EnumSet.complementOf(EnumSet.of(Kind.UPGRADE, Kind.GO_BACK, Kind.RESTART, Kind.DRAIN)));
+                case "all" ->
+                    kinds.addAll(
+                            EnumSet.complementOf(EnumSet.of(Kind.UPGRADE, Kind.GO_BACK, Kind.RESTART, Kind.DRAIN)));
                 case "none" -> {}
                 default ->
                     throw new Options.UsageException("--faults: " + name + " (expected: all, none, or some of "

@@ -115,8 +115,11 @@ final class MemberConnection implements MemberLink, MemberProbes.Target {
         if (probing.add(lane)) {
             CompletionStage<RaftClientReply> unused = partition
                     .idFrom(peer.getAddress())
-                    .thenCompose(id ->
-                            send(id, lane, RaftClientRequest.staleReadRequestType(RaftMembers.ANY_INDEX), RaftMembers.message(request)))
+                    .thenCompose(id -> send(
+                            id,
+                            lane,
+                            RaftClientRequest.staleReadRequestType(RaftMembers.ANY_INDEX),
+                            RaftMembers.message(request)))
                     .whenComplete((reply, fault) -> {
                         probing.remove(lane);
                         LOG.trace("probed member={} lane={}", peer, lane, fault);

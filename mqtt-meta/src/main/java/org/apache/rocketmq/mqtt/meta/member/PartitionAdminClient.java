@@ -215,7 +215,8 @@ public final class PartitionAdminClient {
     /** Lets a member answer from what it has, also if it does not lead. */
     Answer query(String address, RaftGroupId partition, Query query) throws IOException {
         byte[] request = MemberRequest.CODEC.encode(new MemberRequest.RunQuery(query));
-        RaftClientReply reply = send(address, partition, RaftClientRequest.staleReadRequestType(RaftMembers.ANY_INDEX), request);
+        RaftClientReply reply =
+                send(address, partition, RaftClientRequest.staleReadRequestType(RaftMembers.ANY_INDEX), request);
         return MetaCodec.ANSWER.decode(reply.getMessage().getContent().asReadOnlyByteBuffer());
     }
 
