@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html, nothing } from '../lit/lit-html.js';
 import { number, visible } from '../core/format.js';
+import { prose } from '../core/prose.js';
 import { t, word } from '../core/texts.js';
 import { meter } from './figures.js';
 import { table } from './table.js';
@@ -28,5 +29,5 @@ function stateOf({ name, state }, problems) {
 
 function lightQueues({ lightQueues: used, lightQueueBudget: budget, capabilities }) {
   if (used !== undefined) return meter(used, budget, `${number(used)} / ${number(budget)}`);
-  return capabilities.includes('lightQueues') ? html`<span class="muted">${t('brokers.unlimited')}</span>` : '–';
+  return capabilities.includes('lightQueues') ? html`${t('brokers.unlimited')}<br /><small>${prose(t('brokers.unlimited.why'))}</small>` : '–';
 }
