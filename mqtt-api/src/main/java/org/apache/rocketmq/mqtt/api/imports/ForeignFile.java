@@ -51,7 +51,7 @@ public record ForeignFile(Path path, HashKind hashes, String namespace) {
                             == 0) {
                 contents.fault(
                         "1",
-                        "neither users nor rules (expected: lines of user:hash, a table with the header username,password or the column user_id, rules, dynamic-security.json, or a data export of EMQX)",
+                        "neither users nor rules (expected: lines of user:hash, a table with the header username,password or the column user_id, rules, dynamic-security.json, or a data export of EMQX; mqttctl users generate takes names without passwords)",
                         false);
             }
         } catch (EncodingException e) {

@@ -25,7 +25,8 @@ public final class NameList {
 
     /** In small letters, without spaces and punctuation. */
     private static final Pattern HEADER = Pattern.compile("(mqtt)?(device|user|client|login)?"
-            + "(name|id|serial(number|no|nr)?|sn|mac(address(es)?)?|imei|iccid|eui)?s?|deveui|seriennummer"
+            + "(name|id|serial(number|no|nr)?|sn|mac(address(es)?)?|imei|iccid|eui)?s?|deveui"
+            + "|(serien|geräte?)(nummer|nr|name|id)"
             + "|(设备|用户|客户端)?(名|名称|编号|序列号|id|sn|mac地址)|设备|用户|账号");
 
     private static final Pattern OUTER_SPACES = Pattern.compile("^\\h+|\\h+$");
@@ -33,6 +34,10 @@ public final class NameList {
     private static final Pattern MORE_THAN_A_NAME = Pattern.compile("\\h(#|//|\\h)|[，；]");
     private static final Pattern STRAY_QUOTES = Pattern.compile("[\"“”„`]|^['‘’]");
     private static final Pattern ROUNDED_NUMBER = Pattern.compile("\\d[.,]\\d+E\\+\\d+");
+
+    /** How certificates and keys, XML, JSON and INI files begin. Their lines would otherwise pass as names. */
+    private static final Pattern OTHER_FORMAT = Pattern.compile("^(---|[<{\\[])");
+
     private static final CsvRows ROWS = new CsvRows(CsvRows.SEPARATORS);
 
     /** A line of the text, counted from 1. */
@@ -122,6 +127,9 @@ public final class NameList {
                 "a colon (expected: only a name or a MAC address; for a tenant, --tenant)");
         refuseIf(!PlainText.of(name, ' ').equals(name), "an invisible character (expected: only a name)");
         refuseIf(name.startsWith("#"), "a name with # at its beginning (expected: another character)");
+        refuseIf(
+                !isQuoted && OTHER_FORMAT.matcher(name).find(),
+                "a line of another kind of file (expected: a list of names)");
         refuseIf(
                 ROUNDED_NUMBER.matcher(name).matches(),
                 "a number that a spreadsheet has rounded (expected: all digits; format the column as text)");

@@ -18,6 +18,7 @@ final class NameListTest {
                 "\"Serial No.\"\r\"SN1\"\r\"SN2\"\r",
                 "sep=;\nDevice ID;;\nSN1;;\n;;\nSN2;;\n",
                 "# meters\n\n序列号\n SN1\u00A0\n\"SN2 \",\n",
+                "Geräte-Nr\nSN1\nSN2\n",
                 ",user_name\n,SN1\n,SN2\n"
             })
     void takesOneColumn(String text) {
@@ -62,6 +63,8 @@ final class NameListTest {
             8.61234E+14                > rounded
             SN\u200B2                  > invisible
             "#2"                       > with #
+            -----BEGIN CERTIFICATE---- > another kind of file
+            [devices]                  > another kind of file
             SN1                        > again, as in line 2
             serial                     > the header again
             """)

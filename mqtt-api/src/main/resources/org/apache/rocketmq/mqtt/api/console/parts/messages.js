@@ -62,7 +62,7 @@ export function messageList({ page }, view, params, client) {
     ${page.silentBrokers.length ? verdict([{ severity: 'unknown', text: t('messages.silent', { brokers: page.silentBrokers.join(', ') }) }]) : nothing}
     ${table({
       caption: params.before ? rich('messages.before', { time: moment(params.before) }) : t('messages.latest'),
-      empty: page.next ? rich('messages.noneSince', { time: moment(page.next) }) : t('messages.none'),
+      empty: page.next ? rich('messages.noneSince', { time: moment(page.next) }) : t(client ? 'messages.noneOfClient' : 'messages.none'),
       items: page.items,
       columns,
     })}

@@ -58,7 +58,7 @@ function card(same) {
   const notes = [
     hasText(`connect.scheme.${scheme}`) && `connect.scheme.${scheme}`,
     hasText(`connect.login.${login}`) ? `connect.login.${login}` : 'connect.login.other',
-    LOOPBACK.test(bound) && 'connect.local',
+    LOOPBACK.test(bound) && (scheme.startsWith('amqp') ? 'connect.localAmqp' : 'connect.local'),
     ALL_ADDRESSES.test(bound) && LOOPBACK.test(host) && 'connect.otherHosts',
     listener.hasProxyProtocol && 'connect.proxy',
     isShared && 'connect.shared',
