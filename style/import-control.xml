@@ -80,7 +80,7 @@
 
     <subpackage name="internal">
       <allow pkg="io.netty.channel"/>
-      <allow class="io.netty.util.concurrent.DefaultThreadFactory"/>
+      <allow pkg="io.netty.util.concurrent"/>
       <allow class="com.google.common.base.Ticker"/>
     </subpackage>
 

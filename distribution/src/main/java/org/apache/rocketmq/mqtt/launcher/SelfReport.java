@@ -36,7 +36,8 @@ record SelfReport(
                 : now.ready() ? GatewayReport.READY : GatewayReport.NOT_READY;
         long connections = stage.isStarting() ? 0 : stage.subscriptions().countClients();
         // The sessions of groups and queues are no clients, but they must have moved too.
-        boolean isDrained = stage.isDraining() && (stage.isStarting() || stage.clients().count() == 0);
+        boolean isDrained =
+                stage.isDraining() && (stage.isStarting() || stage.clients().count() == 0);
         // An operator's drain is the reason then, and must not hide the fault.
         Stream<GatewayReport.Warning> ofHost = stage.hostProblem().filter(text -> !text.equals(now.reason())).stream()
                 .map(text -> new GatewayReport.Warning("host", text));
