@@ -28,7 +28,7 @@ final class Trial {
 
     static final Set<String> VARIABLES = Set.of(EMBEDDED, READY_FILE, NAME_SERVER_PORT, NODE);
 
-    /** The keys whose variables {@code bin/nodes.sh} sets. */
+    /** {@code bin/nodes.sh} sets these keys for each node, through environment variables. */
     private static final List<Key<?>> OF_NODES = List.of(
             ListenerKeys.MQTT_PORT,
             AdminKeys.PORT,

@@ -66,7 +66,7 @@ public final class Listening {
                 + (isAmqp ? "amqpPort or MQTT_AMQP_PORT" : "mqttWsPort or MQTT_MQTT_WS_PORT") + ")";
     }
 
-    /** The listeners without the optional ones whose port is in use now. */
+    /** Leaves out an optional listener if its port is in use now. */
     public static List<Listener> toOpen(List<Listener> listeners) {
         return listeners.stream()
                 .filter(listener -> !listener.isOptional() || isFree(listener))

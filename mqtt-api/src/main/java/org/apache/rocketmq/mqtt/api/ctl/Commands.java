@@ -295,7 +295,7 @@ final class Commands {
 
     private Commands() {}
 
-    /** The commands whose name is this one, or begins with it. */
+    /** The commands of a group: {@code topics} finds {@code topics} and {@code topics flow}. */
     static List<Command> of(String group) {
         return ALL.stream()
                 .filter(command -> (command.words() + " ").startsWith(group + " "))

@@ -59,7 +59,7 @@ record OptionValue(
                     .or(() -> duration(text.equals("now") ? "0s" : text.replaceFirst("^-| ago$", ""))
                             .map(length -> written(now.minus(length)))));
 
-    /** The gateway takes {@code now} as the end of each queue, whatever the clocks say. */
+    /** The word {@code now} is passed on, because for the gateway it means the end of each queue and not a time. */
     static final OptionValue POSITION = new OptionValue(
             PAST.placeholder,
             PAST.expected,
