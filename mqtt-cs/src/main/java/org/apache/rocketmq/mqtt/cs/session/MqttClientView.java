@@ -68,7 +68,7 @@ record MqttClientView(ConnectionSlot slot, Session session) implements ClientVie
 
     @Override
     public @Nullable PublishRate rate() {
-        return session.publishes.rate;
+        return session.publishes.rate();
     }
 
     @Override

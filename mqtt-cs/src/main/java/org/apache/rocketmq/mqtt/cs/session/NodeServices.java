@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.cs.session.publish.PublishServices;
 import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
@@ -54,7 +55,7 @@ public record NodeServices(
         TenantRates rates) {
 
     /** Not public, because plug-ins must not reach these types. */
-    record Internals(SubscriptionContext.Shared subscriptions) {}
+    record Internals(SubscriptionContext.Shared subscriptions, PublishServices publishing) {}
 
     /** With only what MQTT itself offers. */
     public static NodeServices of(Host host, ConnectSettings settings, Ports ports) {
@@ -106,6 +107,7 @@ public record NodeServices(
                 PluginSessions.complete(ports.sessions()),
                 new SubscriptionMemory(Runtime.getRuntime().maxMemory() / 2));
         SharedGroups groups = new SharedGroups(ports.peers(), ports.nodes(), ports.meters());
+        LeaseWaiters leaseWaiters = new LeaseWaiters(host, ports.nodes());
         return new NodeServices(
                 host,
                 settings,
@@ -126,12 +128,12 @@ public record NodeServices(
                 groups,
                 takeovers,
                 wills,
-                new LeaseWaiters(host, ports.nodes()),
+                leaseWaiters,
                 pendingWrites,
                 connectionLimiter,
                 overload,
                 new Internals(new SubscriptionContext.Shared(
-                        host, settings, ports, devices, groups, subscribeChecks, meters.subscriptions)),
+                        host, settings, ports, devices, groups, subscribeChecks, meters.subscriptions), new PublishServices(settings, ports, store, permissions, leaseWaiters, meters.publishes, observer)),
                 new Succession(ports, registry, permissions, subscribeChecks, lateChecks),
                 survey,
                 Rechecks.of(registry, lateChecks, survey, devices.tenants()),

@@ -115,7 +115,7 @@ final class ServicePublisher {
 
     private void fail(Publication publication, Throwable fault) {
         requests.answered(publication.message.weight());
-        node.meters().notStored(publication.message, fault);
+        node.meters().publishes.notStored(publication.message, fault);
         publication.onFailure.accept(fault);
     }
 

@@ -149,7 +149,7 @@ public final class ServiceSession {
             rateLimiter.published(topicLength + payloadBytes);
         }
         loop.throttle().published(inbound, 0);
-        node.meters().published(message.qos()).increment();
+        node.meters().publishes.published(message.qos());
         node.observer().published(message.topic(), id());
         trace(TraceStep.Kind.RECEIVED, message);
         publisher.publish(new ServicePublisher.Publication(message, isConfirmed, onStored, onFailure));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.cs.session.publish.PublishFlow;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.Collections;
@@ -150,7 +151,7 @@ final class Session {
         this.subscriptions = new Subscriptions(context);
         this.steps = new SubscribeSteps(context, subscriptions);
 
-        this.publishes = new PublishFlow(connection, node, ownership.slot(), writer, delivery, requests, onFinished);
+        this.publishes = new PublishFlow(connection, node.internals().publishing(), new RegisteredClaim(ownership.slot(), node.takeovers(), loop.executor()), writer, delivery, requests, onFinished);
         if (ownership.expirySeconds == 0) {
             ownership.slot().permit.sessionEnds();
         }
@@ -539,7 +540,7 @@ final class Session {
      */
     void end(DisconnectReason cause, DisconnectReason reason, String detail, @Nullable Long newExpirySeconds) {
         cancelStartTimeout();
-        if (reason == DisconnectReason.CONNECTION_LOST && publishes.rate != null) {
+        if (reason == DisconnectReason.CONNECTION_LOST && publishes.rate() != null) {
             node.connectionLimiter().forgive(client().id()); // a program may connect for each message
         }
         try {

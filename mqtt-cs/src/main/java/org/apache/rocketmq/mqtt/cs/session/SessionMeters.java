@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.cs.session.publish.PublishMeters;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -31,6 +32,7 @@ public final class SessionMeters {
 
     final Gauge connections;
     final SubscriptionMeters subscriptions;
+    final PublishMeters publishes;
     final Gauge leaving;
     final Gauge waitingConnects;
     final Gauge holding;
@@ -38,10 +40,7 @@ public final class SessionMeters {
     /** Sessions that take several commands to park, and have not finished. */
     final AtomicInteger largeParks = new AtomicInteger();
 
-    private final Counter storeFailed;
     final Counter willFailed;
-    final Counter overtaken;
-    final Counter deniedDropped;
     final Counter writeFailed;
     final Counter resumed;
     final Counter acks;
@@ -50,9 +49,7 @@ public final class SessionMeters {
     final Counter stayed;
     private final Counter notMoved;
     private final LogThrottle tooLarge;
-    private final LogThrottle unstored;
     private final LogThrottle unmoved;
-    private final List<Counter> publishes;
     private final Map<DisconnectReason, Counter> ends = new EnumMap<>(DisconnectReason.class);
     private final Map<Fault.Kind, Counter> faults = new EnumMap<>(Fault.Kind.class);
 
@@ -65,37 +62,27 @@ public final class SessionMeters {
 
     public SessionMeters(Host host, Meters meters) {
         this.tooLarge = LogThrottle.everyTenSeconds(host::nanos);
-        this.unstored = LogThrottle.everyTenSeconds(host::nanos);
         this.unmoved = LogThrottle.everyTenSeconds(host::nanos);
         connections = new Gauge(meters, "mqtt_connections");
         subscriptions = new SubscriptionMeters(host, meters);
+        publishes = new PublishMeters(host, meters);
         leaving = new Gauge(meters, "mqtt_connections_leaving");
         holding = new Gauge(meters, "mqtt_connections_awaiting_will");
         waitingConnects = new Gauge(meters, "mqtt_connects_waiting");
-        storeFailed = meters.discard("store_failed");
         writeFailed = meters.counter("mqtt_endings_failed");
         resumed = meters.counter("mqtt_sessions_resumed");
         willFailed = meters.discard("will_failed");
-        overtaken = meters.discard("qos0_overtaken");
-        deniedDropped = meters.discard("publish_denied");
         acks = meters.counter("mqtt_acks_in");
         left = meters.counter("mqtt_moves", "result", "left");
         arrived = meters.counter("mqtt_moves", "result", "arrived");
         stayed = meters.counter("mqtt_moves", "result", "stayed");
         notMoved = meters.counter("mqtt_moves", "result", "failed");
-        publishes = Arrays.stream(Qos.values())
-                .map(qos -> meters.counter("mqtt_publish_in", "qos", Integer.toString(qos.level())))
-                .toList();
         for (DisconnectReason reason : DisconnectReason.values()) {
             ends.put(reason, meters.counter("mqtt_disconnects", "reason", reason.tag()));
         }
         for (Fault.Kind kind : Fault.Kind.values()) {
             faults.put(kind, meters.counter("mqtt_protocol_errors", "reason", kind.tag()));
         }
-    }
-
-    Counter published(Qos qos) {
-        return publishes.get(qos.level());
     }
 
     Counter ended(DisconnectReason reason) {
@@ -129,18 +116,5 @@ public final class SessionMeters {
     /** A subscription gets no messages yet, and the gateway goes on trying. */
     public void subscriptionDelayed(ClientId client, TopicFilter filter, String cause) {
         subscriptions.delayed(client, filter, cause);
-    }
-
-    void notStored(Message message, Throwable fault) {
-        storeFailed.increment();
-        if (unstored.isDue()) {
-            LOG.warn(
-                    "client={} topic={} size={} not stored: {}; {} others since the last such line",
-                    LogText.of(String.valueOf(message.publisher())),
-                    LogText.of(message.topic().value()),
-                    message.weight(),
-                    GatewayException.of(fault).getMessage(),
-                    unstored.suppressed());
-        }
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The acknowledgements of one QoS. Sends them in the order of the PUBLISH packets, even if the store completes in
  * another order [MQTT-4.6.0-2] [MQTT-4.6.0-3]. Event loop only; ends with the session.
  */
-public final class AckQueue {
+final class AckQueue {
 
     private final ClientConnection connection;
     private final PacketType type;
@@ -21,13 +21,13 @@ public final class AckQueue {
     private @Nullable PendingAck last;
 
     /** @param type PUBACK or PUBREC */
-    public AckQueue(ClientConnection connection, PacketType type) {
+    AckQueue(ClientConnection connection, PacketType type) {
         this.connection = connection;
         this.type = type;
     }
 
     /** The acknowledgement of one PUBLISH. */
-    public final class PendingAck {
+    final class PendingAck {
         private final int packetId;
         private boolean answered;
         private boolean isSent;
@@ -40,17 +40,17 @@ public final class AckQueue {
         }
 
         /** The message is stored: sends this acknowledgement as soon as the earlier ones are sent. */
-        public void stored() {
+        void stored() {
             answer(ReasonCode.SUCCESS);
         }
 
         /** The message is refused. Only for clients of MQTT 5.0: others would take it for stored. */
-        public void refused(int why, String text) {
+        void refused(int why, String text) {
             reason = connection.client().requested().reasonFor(text, 0);
             answer(why);
         }
 
-        public boolean isSent() {
+        boolean isSent() {
             return isSent;
         }
 
@@ -61,7 +61,7 @@ public final class AckQueue {
         }
     }
 
-    public PendingAck add(int packetId) {
+    PendingAck add(int packetId) {
         PendingAck ack = new PendingAck(packetId);
         if (last == null) {
             first = ack;
@@ -84,7 +84,7 @@ public final class AckQueue {
         }
     }
 
-    public boolean contains(int packetId) {
+    boolean contains(int packetId) {
         for (PendingAck ack = first; ack != null; ack = ack.next) {
             if (ack.packetId == packetId) {
                 return true;
@@ -93,7 +93,7 @@ public final class AckQueue {
         return false;
     }
 
-    public boolean isEmpty() {
+    boolean isEmpty() {
         return first == null;
     }
 }

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Event loop only; ends with the PUBACK.
  */
-public final class AnswerHold implements AwaitedAck {
+final class AnswerHold implements AwaitedAck {
 
     /** After this time, a message that is not stored holds nothing back, unless subscribers have it. */
-    public static final Duration PATIENCE = Duration.ofSeconds(1);
+    static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final ClientConnection connection;
     private final PublishHistory history;
@@ -41,7 +41,7 @@ public final class AnswerHold implements AwaitedAck {
     private boolean hasEnded;
 
     /** @param brokersAnswer false during a failure, which must not stop the deliveries to the client */
-    public AnswerHold(ClientConnection connection, PublishHistory history, BooleanSupplier brokersAnswer) {
+    AnswerHold(ClientConnection connection, PublishHistory history, BooleanSupplier brokersAnswer) {
         this.connection = connection;
         this.history = history;
         this.brokersAnswer = brokersAnswer;
@@ -49,7 +49,7 @@ public final class AnswerHold implements AwaitedAck {
     }
 
     /** The client publishes a further message of QoS 1. */
-    public void followed() {
+    void followed() {
         isOnlyMessage = false;
     }
 
@@ -97,7 +97,7 @@ public final class AnswerHold implements AwaitedAck {
     }
 
     /** The message has its answer, or gets none. */
-    public void end() {
+    void end() {
         hasEnded = true;
         Timers.cancel(check);
         List<Runnable> tasks = List.copyOf(waiting);

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Event loop only; ends with the session.
  */
-public final class ReceivedPacketIds {
+final class ReceivedPacketIds {
 
     private static final int LAST_PACKET_ID = 65_535;
     private static final Pattern KEY_WITH_CHECKSUM = Pattern.compile("\\d+-\\d+-(\\p{XDigit}+)");
@@ -41,7 +41,7 @@ public final class ReceivedPacketIds {
     private final Formats formats;
     private final SessionWriter writer;
     private final long epoch;
-    public final AckQueue pubRecs;
+    final AckQueue pubRecs;
     /** Packet ids of QoS 2 messages that this connection received and the client has not released. */
     private final BitSet unreleased = new BitSet(0);
     /** The same of earlier connections, with the keys of the messages, which may be stored. Only shrinks. */
@@ -68,10 +68,10 @@ public final class ReceivedPacketIds {
      * @param isNew false if an earlier connection has received the message, so that it may be stored
      * @param recorded completes when the session has the packet id; null if nothing must be written
      */
-    public record Received(
+    record Received(
             String key, boolean isNew, @Nullable CompletionStage<Void> recorded) {}
 
-    public ReceivedPacketIds(ClientConnection connection, Formats formats, SessionWriter writer, long epoch) {
+    ReceivedPacketIds(ClientConnection connection, Formats formats, SessionWriter writer, long epoch) {
         this.connection = connection;
         this.formats = formats;
         this.writer = writer;
@@ -79,37 +79,37 @@ public final class ReceivedPacketIds {
         this.pubRecs = new AckQueue(connection, PacketType.PUBREC);
     }
 
-    public void resume(Map<Integer, String> keysByPacketId) {
+    void resume(Map<Integer, String> keysByPacketId) {
         earlierUnreleased = new LinkedHashMap<>(keysByPacketId);
     }
 
     /** The last gateway of this connection has stored the message. */
-    public void arrive(int packetId) {
+    void arrive(int packetId) {
         unreleased.set(packetId);
         earlierUnreleased.remove(packetId);
     }
 
-    public List<Integer> ofThisConnection() {
+    List<Integer> ofThisConnection() {
         return unreleased.stream().boxed().toList();
     }
 
-    public int countOfThisConnection() {
+    int countOfThisConnection() {
         return unreleased.cardinality();
     }
 
-    public int count() {
+    int count() {
         return earlierUnreleased.size() + unreleased.cardinality();
     }
 
-    public boolean isOfThisConnection(int packetId) {
+    boolean isOfThisConnection(int packetId) {
         return unreleased.get(packetId);
     }
 
-    public boolean isOfEarlierConnection(int packetId) {
+    boolean isOfEarlierConnection(int packetId) {
         return earlierUnreleased.containsKey(packetId);
     }
 
-    public Received add(Publish publish) {
+    Received add(Publish publish) {
         int packetId = publish.packetId();
         unreleased.set(packetId);
         String earlierKey = earlierUnreleased.remove(packetId);
@@ -206,14 +206,14 @@ public final class ReceivedPacketIds {
     }
 
     /** Returns the change that frees a reserved packet id. No message was stored with its key. */
-    public List<SessionChange> cancelReservation() {
+    List<SessionChange> cancelReservation() {
         Reservation unused = reservation;
         reservation = null;
         return unused == null ? List.of() : List.of(new SessionChange.Forgotten(unused.packetId));
     }
 
     /** Frees the packet id [MQTT-4.3.3-2]. An unknown id is answered too, because the first PUBCOMP may be lost. */
-    public void onPubRel(int packetId) {
+    void onPubRel(int packetId) {
         if (lastPacketId != -1 && unreleased.get(packetId)) {
             forgetEarlierReservations();
         }
@@ -230,7 +230,7 @@ public final class ReceivedPacketIds {
      * Frees the packet id of a message of QoS 2. A persistent session records that before the callback, which answers the
      * client, because the client may use the id for another message on its next connection.
      */
-    public void forget(int packetId, Runnable onForgotten) {
+    void forget(int packetId, Runnable onForgotten) {
         boolean isKnown = earlierUnreleased.remove(packetId) != null || unreleased.get(packetId);
         unreleased.clear(packetId);
         if (isKnown) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Otherwise a later message of QoS 0 or 1 would be stored first, and the older one would stay retained. {@link
  * PendingRequests} limits the messages. Event loop only; ends with the session.
  */
-public final class RecordQueue {
+final class RecordQueue {
 
     private final ArrayDeque<Entry> waiting = new ArrayDeque<>(0);
 
@@ -40,7 +40,7 @@ public final class RecordQueue {
     }
 
     /** @param patience after this time, messages of QoS 0 and 1 continue without the metadata */
-    public RecordQueue(ClientConnection connection, Duration patience, LeaseWaiters lease) {
+    RecordQueue(ClientConnection connection, Duration patience, LeaseWaiters lease) {
         this.connection = connection;
         this.patience = patience;
         this.lease = lease;
@@ -48,7 +48,7 @@ public final class RecordQueue {
     }
 
     /** Holds recorded messages until earlier connections have finished their sends. Only the first call asks. */
-    public void awaitEarlier(Supplier<CompletionStage<Void>> sends) {
+    void awaitEarlier(Supplier<CompletionStage<Void>> sends) {
         if (earlierSent == null) {
             earlierSent = sends.get().toCompletableFuture();
             CompletionStage<Void> unused = earlierSent.whenComplete((done, fault) -> wake.run());
@@ -56,7 +56,7 @@ public final class RecordQueue {
     }
 
     /** Stores a message that needs no record, behind the earlier ones. */
-    public CompletionStage<Void> add(Supplier<CompletionStage<Void>> store) {
+    CompletionStage<Void> add(Supplier<CompletionStage<Void>> store) {
         if (waiting.isEmpty()) {
             return store.get();
         }
@@ -67,7 +67,7 @@ public final class RecordQueue {
     }
 
     /** @param recorded completes on the event loop, in the order of the calls */
-    public CompletionStage<Void> add(CompletionStage<Void> recorded, Supplier<CompletionStage<Void>> store) {
+    CompletionStage<Void> add(CompletionStage<Void> recorded, Supplier<CompletionStage<Void>> store) {
         Entry entry = new Entry();
         waiting.add(entry);
         CompletionStage<Void> allowed = recorded.thenCompose(done -> {
@@ -111,7 +111,7 @@ public final class RecordQueue {
     }
 
     /** Releases the held messages after the end of the connection, when its permit decides about them. */
-    public void close() {
+    void close() {
         lease.remove(wake);
         wake.run();
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The state of a client's publishes: its packet IDs, its acknowledgements and its permit. */
+/** The messages that a client publishes, until they are stored and acknowledged. Begin at {@code PublishFlow}. */
 @NullMarked
 package org.apache.rocketmq.mqtt.cs.session.publish;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.session;
+package org.apache.rocketmq.mqtt.cs.session.publish;
 
 import static org.apache.rocketmq.mqtt.cs.Bytes.disconnect;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pingReq;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.session;
+package org.apache.rocketmq.mqtt.cs.session.publish;
 
 import static org.apache.rocketmq.mqtt.cs.ProtocolOptions.MAX_UNRELEASED;
 
@@ -36,19 +36,11 @@ import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.apache.rocketmq.mqtt.cs.codec.StrictStrings;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
-import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
 import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
 import org.apache.rocketmq.mqtt.cs.session.connection.PendingRequests;
-import org.apache.rocketmq.mqtt.cs.session.publish.AckQueue;
 import org.apache.rocketmq.mqtt.cs.session.publish.AckQueue.PendingAck;
-import org.apache.rocketmq.mqtt.cs.session.publish.AnswerHold;
-import org.apache.rocketmq.mqtt.cs.session.publish.MessageHold;
-import org.apache.rocketmq.mqtt.cs.session.publish.PublishPermit;
 import org.apache.rocketmq.mqtt.cs.session.publish.PublishPermit.StoreAttempt;
-import org.apache.rocketmq.mqtt.cs.session.publish.PublishRate;
-import org.apache.rocketmq.mqtt.cs.session.publish.ReceivedPacketIds;
-import org.apache.rocketmq.mqtt.cs.session.publish.RecordQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,10 +49,10 @@ import org.jspecify.annotations.Nullable;
  *
  *  <p>Event loop only; ends with the session.
  */
-final class PublishFlow {
+public final class PublishFlow {
 
     private final ClientConnection connection;
-    private final NodeServices node;
+    private final PublishServices node;
     private final SessionWriter writer;
     private final PendingRequests requests;
     private final SessionDelivery delivery;
@@ -79,7 +71,7 @@ final class PublishFlow {
 
     private boolean hasSentPubAck;
 
-    private final ConnectionSlot slot;
+    private final PublisherClaim claim;
 
     private final PublishPermit permit;
 
@@ -100,14 +92,13 @@ final class PublishFlow {
     private @Nullable CompletionStage<Boolean> isEndKnown;
 
     /** Null until the client publishes. */
-    @Nullable
-    PublishRate rate;
+    private @Nullable PublishRate rate;
 
     /** @param onFinished called whenever the store has finished a message */
-    PublishFlow(
+    public PublishFlow(
             ClientConnection connection,
-            NodeServices node,
-            ConnectionSlot slot,
+            PublishServices node,
+            PublisherClaim claim,
             SessionWriter writer,
             SessionDelivery delivery,
             PendingRequests requests,
@@ -118,15 +109,15 @@ final class PublishFlow {
         this.writer = writer;
         this.requests = requests;
         this.onFinished = onFinished;
-        this.origin = new Origin.Published(slot.claim());
-        this.slot = slot;
-        this.permit = slot.permit;
+        this.origin = new Origin.Published(claim.value());
+        this.claim = claim;
+        this.permit = claim.permit();
         this.store = node.store();
         this.pubAcks = new AckQueue(connection, PacketType.PUBACK);
     }
 
     /** Continues the messages of QoS 2 that earlier connections received and the client has not released. */
-    void resume(SessionState state) {
+    public void resume(SessionState state) {
         unfinished =
                 SessionField.UNFINISHED_SENDS.isIn(state) ? SessionField.UNFINISHED_SENDS.valuesIn(state) : Map.of();
         if (state.received().isEmpty()) {
@@ -137,9 +128,7 @@ final class PublishFlow {
     }
 
     private CompletionStage<Void> awaitUnfinished() {
-        return node.takeovers()
-                .sends
-                .await(unfinished, origin.claim(), permit, connection.executor())
+        return claim.awaitEarlierSends(unfinished)
                 .thenRun(() -> connection.execute(this::forgetUnfinished));
     }
 
@@ -156,58 +145,58 @@ final class PublishFlow {
     }
 
     /** The next messages may answer one that the client has got. */
-    void followDelivery(boolean isRecent) {
+    public void followDelivery(boolean isRecent) {
         history = history == null ? null : history.afterDelivery(isRecent);
     }
 
     private ReceivedPacketIds received() {
         if (received == null) {
             received = new ReceivedPacketIds(
-                    connection, node.formats(), writer, slot.claim().epoch());
+                    connection, node.formats(), writer, claim.value().epoch());
         }
         return received;
     }
 
-    List<Integer> unreleased() {
+    public List<Integer> unreleased() {
         return received == null ? List.of() : received.ofThisConnection();
     }
 
     /** See {@link ReceivedPacketIds#cancelReservation}. */
-    List<SessionChange> cancelReservation() {
+    public List<SessionChange> cancelReservation() {
         return received == null ? List.of() : received.cancelReservation();
     }
 
     /** The last gateway of this connection has stored these messages of QoS 2. */
-    void arrive(List<Integer> packetIds) {
+    public void arrive(List<Integer> packetIds) {
         packetIds.forEach(packetId -> received().arrive(packetId));
     }
 
     /** Whether messages are in a {@link MessageHold}. */
-    boolean isHolding() {
-        return slot.hold != null;
+    public boolean isHolding() {
+        return claim.hold() != null;
     }
 
-    boolean isStoring() {
+    public boolean isStoring() {
         return permit.hasMessages();
     }
 
     /** Whether no other message of the client may be on its way to the store beside this one: see {@link PublishStore}. */
-    boolean isStoredAlone(Publish publish) {
+    public boolean isStoredAlone(Publish publish) {
         return publish.retain()
                 && publish.qos() == Qos.EXACTLY_ONCE
                 && received().isOfEarlierConnection(publish.packetId());
     }
 
-    boolean awaitsPubRec(int packetId) {
+    public boolean awaitsPubRec(int packetId) {
         return received != null && received.pubRecs.contains(packetId);
     }
 
-    boolean awaitsAnyPubRec() {
+    public boolean awaitsAnyPubRec() {
         return received != null && !received.pubRecs.isEmpty();
     }
 
     /** The client has left. If its session ends, it will not send its messages again. */
-    void clientLeft() {
+    public void clientLeft() {
         if (!permit.endsSession()) {
             return;
         }
@@ -217,10 +206,10 @@ final class PublishFlow {
         }
     }
 
-    void close() {
+    public void close() {
         permit.close();
         endHold();
-        MessageHold hold = slot.hold;
+        MessageHold hold = claim.hold();
         if (hold != null) {
             hold.close();
         }
@@ -235,7 +224,7 @@ final class PublishFlow {
         }
     }
 
-    void onPublish(Publish publish) {
+    public void onPublish(Publish publish) {
         countForRate(publish);
         if (node.ports().tracer().isActive()) {
             node.ports()
@@ -249,7 +238,7 @@ final class PublishFlow {
         }
         int packetId = publish.packetId();
         if (publish.qos() == Qos.EXACTLY_ONCE && received().isOfThisConnection(packetId)) {
-            node.meters().published(publish.qos()).increment();
+            node.meters().published(publish.qos());
             if (!awaitsPubRec(packetId)) {
                 received().pubRecs.add(packetId).stored();
             }
@@ -263,7 +252,7 @@ final class PublishFlow {
             refuse(publish, refusal);
             return;
         }
-        node.meters().published(publish.qos()).increment();
+        node.meters().published(publish.qos());
         node.observer().published(publish.topic(), connection.client().id());
         PublishHistory present = history(); // a message that waits must not enter the next one
         switch (publish.qos()) {
@@ -311,7 +300,7 @@ final class PublishFlow {
     }
 
     /** Whether the connection was given a PUBACK. */
-    boolean hasSentPubAck() {
+    public boolean hasSentPubAck() {
         return hasSentPubAck;
     }
 
@@ -342,7 +331,7 @@ final class PublishFlow {
      * <p>A message that may close the connection, or that has QoS 2, keeps its turn, and so do the later ones. If that
      * comes too late, the client sends them again, or {@link #hasJustLeft} applies.
      */
-    void retainAhead(List<Publish> waiting) {
+    public void retainAhead(List<Publish> waiting) {
         leftAt = node.ports().pauses().now();
         if (awaitsAnyPubRec() || isHolding() || waiting.stream().noneMatch(Publish::retain)) {
             return;
@@ -390,8 +379,8 @@ final class PublishFlow {
      * latest routes, which tell of the takeover. Any thread.
      */
     private boolean isOvertaken() {
-        return slot.successor != null
-                && (slot.hasLostLease() || !node.ports().nodes().isLeaseSure());
+        return claim.isTakenOver()
+                && (claim.hasLostLease() || !node.ports().nodes().isLeaseSure());
     }
 
     /**
@@ -400,7 +389,7 @@ final class PublishFlow {
      */
     private boolean allowsQos2FromMemory() {
         return node.ports().nodes().isLeaseSure() // first, because only this can become true again
-                && !slot.hasLostLease()
+                && !claim.hasLostLease()
                 && !permit.hasEnded()
                 && node.formats().sendsQos2FromMemory()
                 && node.ports().sessions().storesSentAhead();
@@ -428,6 +417,11 @@ final class PublishFlow {
             records = new RecordQueue(connection, node.settings().metadataTimeout(), node.leaseWaiters());
         }
         return records;
+    }
+
+    /** Null until the client publishes. */
+    public @Nullable PublishRate rate() {
+        return rate;
     }
 
     private void countForRate(Publish publish) {
@@ -535,7 +529,7 @@ final class PublishFlow {
             return CompletableFuture.failedStage(unwanted);
         }
         if (isEndKnown == null) {
-            isEndKnown = node.takeovers().tellEnd(slot);
+            isEndKnown = claim.announceSessionEnd();
         }
         return isEndKnown.thenAcceptAsync(
                 isKnown -> {
@@ -546,12 +540,12 @@ final class PublishFlow {
                 connection.executor());
     }
 
-    void onPubRel(int packetId) {
+    public void onPubRel(int packetId) {
         received().onPubRel(packetId);
     }
 
     /** A message without its PUBREC may not be stored, and comes again: its packet id must stay known. */
-    void onPubRelAtEnd(int packetId) {
+    public void onPubRelAtEnd(int packetId) {
         if (!awaitsPubRec(packetId)) {
             onPubRel(packetId);
         }
@@ -570,7 +564,7 @@ final class PublishFlow {
         permit.messageAdded();
         connection.call(
                 () -> {
-                    MessageHold hold = slot.hold;
+                    MessageHold hold = claim.hold();
                     CompletionStage<Void> stored =
                             hold == null ? append.apply(message) : hold.add(() -> append.apply(message));
                     return ack == null ? stored : endPermitOnFailure(message, stored);
