@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import java.util.stream.Stream;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +39,7 @@ final class PacketOrder {
     private final ClientConnection connection;
     private final PendingRequests requests;
     private final Session session;
-    private final Consumer<Object> apply;
+    private final Consumer<Packet> apply;
     private final Queue<Waiting> waiting = new SlimQueue<>();
     private KnownMessages known = KnownMessages.NOT_AWAITED;
     private @Nullable Future<?> pingTimer;
@@ -50,7 +51,30 @@ final class PacketOrder {
     private boolean proceeding;
     private boolean stopped;
 
-    private record Waiting(Object input, int size) {}
+    /** What ends the connection behind the packets that were read before. */
+    enum Ending {
+        /** A DISCONNECT, or the end of the client's input. */
+        INPUT_ENDED,
+
+        /** The client has violated the protocol. */
+        FAULT,
+
+        /** The gateway stops. */
+        STOP
+    }
+
+    private sealed interface Waiting {
+        int size();
+    }
+
+    private record WaitingPacket(Packet packet, int size) implements Waiting {}
+
+    private record WaitingEnd(Ending kind, Runnable close) implements Waiting {
+        @Override
+        public int size() {
+            return PACKET_SIZE;
+        }
+    }
 
     /** Whether the messages that are stored already have been sent, for the packet that is next. */
     private enum KnownMessages {
@@ -59,45 +83,67 @@ final class PacketOrder {
         SENT
     }
 
-    /** @param apply lets an input take effect */
-    PacketOrder(ClientConnection connection, PendingRequests requests, Session session, Consumer<Object> apply) {
+    /** @param apply lets a packet take effect */
+    PacketOrder(ClientConnection connection, PendingRequests requests, Session session, Consumer<Packet> apply) {
         this.connection = connection;
         this.requests = requests;
         this.session = session;
         this.apply = apply;
     }
 
-    /** @param input a {@link Packet}, a {@link Fault}, {@link LastAcks}, or the {@link DisconnectReason} of the end */
-    void add(Object input) {
-        if (waiting.isEmpty() && !proceeding && mayStart(input)) {
-            start(input);
-        } else {
-            Waiting added = new Waiting(input, sizeOf(input));
-            waiting.add(added);
-            requests.add(added.size);
-            if (input instanceof Packet.PingReq && pingTimer == null) {
-                pingTimer = connection.schedule(this::answerPings, LONGEST_PING_WAIT);
-            } else if (input instanceof Packet.Subscribe subscribe) {
-                session.subscribes.onQueued(subscribe);
-            }
+    /** @param packet a PUBLISH, PUBREL, SUBSCRIBE, UNSUBSCRIBE, PINGREQ or AUTH */
+    void add(Packet packet) {
+        if (waiting.isEmpty() && !proceeding && awaitEarlier(packet)) {
+            start(packet);
+            return;
+        }
+        enqueue(new WaitingPacket(packet, sizeOf(packet)));
+        if (packet instanceof Packet.PingReq && pingTimer == null) {
+            pingTimer = connection.schedule(this::answerPings, LONGEST_PING_WAIT);
+        } else if (packet instanceof Packet.Subscribe subscribe) {
+            session.subscribes.onQueued(subscribe);
         }
     }
 
+    /** @param close runs behind the earlier packets, unless the connection ends before */
+    void add(Ending kind, Runnable close) {
+        WaitingEnd end = new WaitingEnd(kind, close);
+        if (waiting.isEmpty() && !proceeding && awaitEarlier(kind)) {
+            start(end);
+        } else {
+            enqueue(end);
+        }
+    }
+
+    private void enqueue(Waiting added) {
+        waiting.add(added);
+        requests.add(added.size());
+    }
+
+    private static @Nullable Packet packetOf(@Nullable Waiting input) {
+        return input instanceof WaitingPacket held ? held.packet : null;
+    }
+
+    private Stream<Packet> waitingPackets() {
+        return waiting.stream().flatMap(each -> Stream.ofNullable(packetOf(each)));
+    }
+
     boolean holdsSubscriptionChange() {
-        return waiting.stream().anyMatch(each -> LastAcks.needsDeliveries(each.input));
+        return waitingPackets().anyMatch(LastAcks::needsDeliveries);
     }
 
     /** Whether a PUBLISH of QoS 2 waits. */
     boolean holdsQos2() {
-        return waiting.stream()
-                .anyMatch(each -> each.input instanceof Packet.Publish publish && publish.qos() == Qos.EXACTLY_ONCE);
+        return waitingPackets()
+                .anyMatch(each -> each instanceof Packet.Publish publish && publish.qos() == Qos.EXACTLY_ONCE);
     }
 
     /** The PUBLISH packets that wait, up to the first AUTH or fault: these may close the connection. */
     List<Packet.Publish> waitingPublishes() {
         return waiting.stream()
-                .map(Waiting::input)
-                .takeWhile(input -> !(input instanceof Packet.Auth || input instanceof Fault))
+                .takeWhile(each -> !(packetOf(each) instanceof Packet.Auth
+                        || (each instanceof WaitingEnd end && end.kind == Ending.FAULT)))
+                .map(PacketOrder::packetOf)
                 .filter(Packet.Publish.class::isInstance)
                 .map(Packet.Publish.class::cast)
                 .toList();
@@ -105,13 +151,12 @@ final class PacketOrder {
 
     private void answerPings() {
         pingTimer = null;
-        List<Waiting> pings = waiting.stream()
-                .filter(each -> each.input instanceof Packet.PingReq)
-                .toList();
-        waiting.removeIf(each -> each.input instanceof Packet.PingReq);
-        for (Waiting ping : pings) {
-            apply.accept(ping.input);
-            requests.answered(ping.size);
+        List<Packet> pings =
+                waitingPackets().filter(Packet.PingReq.class::isInstance).toList();
+        waiting.removeIf(each -> packetOf(each) instanceof Packet.PingReq);
+        for (Packet ping : pings) {
+            apply.accept(ping);
+            requests.answered(sizeOf(ping));
         }
         proceed();
     }
@@ -123,12 +168,12 @@ final class PacketOrder {
         }
         proceeding = true;
         try {
-            while (!stopped && !waiting.isEmpty() && mayStart(waiting.element().input)) {
+            while (!stopped && !waiting.isEmpty() && awaitEarlier(waiting.element())) {
                 Waiting next = waiting.remove();
                 try {
-                    start(next.input);
+                    start(next);
                 } finally {
-                    requests.answered(next.size);
+                    requests.answered(next.size());
                 }
             }
         } finally {
@@ -136,15 +181,24 @@ final class PacketOrder {
         }
     }
 
-    private void start(Object input) {
+    private void start(Waiting next) {
+        if (next instanceof WaitingPacket held) {
+            start(held.packet);
+        } else {
+            known = KnownMessages.NOT_AWAITED;
+            ((WaitingEnd) next).close.run();
+        }
+    }
+
+    private void start(Packet packet) {
         known = KnownMessages.NOT_AWAITED;
-        if (input instanceof Packet.Publish publish) {
+        if (packet instanceof Packet.Publish publish) {
             published = true;
             lastIsAlone = session.publishes.isStoredAlone(publish);
-        } else if (input instanceof Packet.Subscribe) {
+        } else if (packet instanceof Packet.Subscribe) {
             published = false;
         }
-        apply.accept(input);
+        apply.accept(packet);
     }
 
     /** The messages that waited for the session are older than the retained ones of its first SUBSCRIBE. */
@@ -156,45 +210,70 @@ final class PacketOrder {
         return published;
     }
 
-    private boolean mayStart(Object input) {
-        if (input instanceof LastAcks) {
-            return true;
+    /**
+     * Begins to wait for what must precede the next input. The methods with {@code await} in their names return true if
+     * nothing is left to wait for. Otherwise {@link #proceed} is called later, and asks them again.
+     */
+    private boolean awaitEarlier(Waiting next) {
+        return next instanceof WaitingPacket held ? awaitEarlier(held.packet) : awaitEarlier(((WaitingEnd) next).kind);
+    }
+
+    private boolean awaitEarlier(Packet packet) {
+        if (packet instanceof Packet.Publish publish) {
+            return awaitBeforePublish(publish);
+        } else if (packet instanceof Packet.Subscribe subscribe) {
+            return awaitBeforeSubscribe(subscribe);
+        } else if (packet instanceof Packet.Unsubscribe unsubscribe) {
+            return awaitBeforeUnsubscribe(unsubscribe);
+        } else if (packet instanceof Packet.Ack pubRel) {
+            return !session.publishes.isStoring() || !session.publishes.awaitsPubRec(pubRel.packetId());
         }
-        boolean isSubscribing = session.subscribes.isSubscribing();
-        boolean isUnsubscribing = session.isUnsubscribing();
-        boolean isStoring = session.publishes.isStoring();
-        if (input instanceof Packet.Subscribe subscribe) {
-            if (isStoring || isUnsubscribing || session.awaitsWill(subscribe)) {
-                return false;
-            }
-            if (session.subscriptions.areChangedBy(subscribe)) {
-                return !isSubscribing && areKnownMessagesSent();
-            }
-            return !published || areKnownMessagesSent();
-        }
-        if (input instanceof Packet.Unsubscribe unsubscribe) {
-            return !isStoring && !isSubscribing && areKnownMessagesSent() && areRetainedSent(unsubscribe);
-        }
-        if (input instanceof Packet.Ack ack && ack.type() == PacketType.PUBREL) {
-            return !isStoring || !session.publishes.awaitsPubRec(ack.packetId());
-        }
-        if (input instanceof Packet.Publish publish
-                && isStoring
-                && (lastIsAlone || session.publishes.isStoredAlone(publish))) {
+        return !isChangingSubscriptions();
+    }
+
+    private boolean awaitEarlier(Ending kind) {
+        return switch (kind) {
+            case STOP -> true;
+            case FAULT -> !isChangingSubscriptions() && !session.publishes.isStoring();
+            case INPUT_ENDED ->
+                !isChangingSubscriptions() && (!connection.client().isStored() || awaitPendingRetained());
+        };
+    }
+
+    private boolean awaitBeforePublish(Packet.Publish publish) {
+        if (session.publishes.isStoring() && (lastIsAlone || session.publishes.isStoredAlone(publish))) {
             return false;
         }
-        // An older retained message must not follow the client's own. Only one that was sent outlasts the connection.
-        boolean followsRetained = input instanceof Packet.Publish
-                ? !published
-                : input instanceof DisconnectReason && connection.client().isStored();
-        if (followsRetained && session.delivery.sendsRetainedSoon()) {
-            return !isSubscribing && !isUnsubscribing && areKnownMessagesSent();
+        return !isChangingSubscriptions() && (published || awaitPendingRetained());
+    }
+
+    private boolean awaitBeforeSubscribe(Packet.Subscribe subscribe) {
+        if (session.publishes.isStoring() || session.isUnsubscribing() || session.awaitsWill(subscribe)) {
+            return false;
         }
-        return !isSubscribing && !isUnsubscribing && !(input instanceof Fault && isStoring);
+        if (session.subscriptions.areChangedBy(subscribe)) {
+            return !session.subscribes.isSubscribing() && awaitKnownMessages();
+        }
+        return !published || awaitKnownMessages();
+    }
+
+    private boolean awaitBeforeUnsubscribe(Packet.Unsubscribe unsubscribe) {
+        return !session.publishes.isStoring()
+                && !session.subscribes.isSubscribing()
+                && awaitKnownMessages()
+                && awaitRetainedOf(unsubscribe);
+    }
+
+    private boolean isChangingSubscriptions() {
+        return session.subscribes.isSubscribing() || session.isUnsubscribing();
+    }
+
+    private boolean awaitPendingRetained() {
+        return !session.delivery.sendsRetainedSoon() || awaitKnownMessages();
     }
 
     /** Stored messages must go out under the subscriptions that the client had when they were stored. */
-    private boolean areKnownMessagesSent() {
+    private boolean awaitKnownMessages() {
         if (known == KnownMessages.NOT_AWAITED) {
             known = KnownMessages.AWAITED;
             session.delivery.afterKnownMessages(
@@ -202,33 +281,33 @@ final class PacketOrder {
                         known = KnownMessages.SENT;
                         proceed();
                     },
-                    this::goesOnWaiting);
+                    this::continueWaiting);
         }
         return known == KnownMessages.SENT;
     }
 
     /** A PUBLISH continues without the metadata. A SUBSCRIBE has its deadline, and an UNSUBSCRIBE gets one here. */
-    private boolean goesOnWaiting() {
+    private boolean continueWaiting() {
         Waiting next = waiting.peek();
-        if (connection.hasInputEnded() || next == null || next.input instanceof Packet.Publish) {
+        if (connection.hasInputEnded() || next == null || packetOf(next) instanceof Packet.Publish) {
             return false;
         }
-        if (next.input instanceof Packet.Unsubscribe && session.delivery.awaitsRecord()) {
+        if (packetOf(next) instanceof Packet.Unsubscribe && session.delivery.awaitsRecord()) {
             CompletionStage<Void> unused = session.unsubscribes().flushOrClose();
         }
         return true;
     }
 
     /** The wait for known messages does not outlast a failure of the metadata, so it begins again. */
-    private boolean areRetainedSent(Packet.Unsubscribe packet) {
+    private boolean awaitRetainedOf(Packet.Unsubscribe packet) {
         if (connection.hasInputEnded() || !session.subscribes.awaitsRetained(packet.filters())) {
             return true;
         }
         known = KnownMessages.NOT_AWAITED;
-        return areKnownMessagesSent();
+        return awaitKnownMessages();
     }
 
-    private int sizeOf(Object input) {
+    private int sizeOf(Packet input) {
         if (input instanceof Packet.Publish publish) {
             return publish.message(connection.client().id()).weight();
         }
@@ -254,10 +333,9 @@ final class PacketOrder {
                         : 0);
     }
 
-    /** Starts no further packets. @return the inputs that were waiting; none if it was called before */
-    List<Object> stop() {
-        List<Object> inputs =
-                stopped ? List.of() : waiting.stream().map(Waiting::input).toList();
+    /** Starts no further packets, and returns those that were waiting; none if it was called before. */
+    List<Packet> stop() {
+        List<Packet> inputs = stopped ? List.of() : waitingPackets().toList();
         stopped = true;
         return inputs;
     }
@@ -266,7 +344,7 @@ final class PacketOrder {
     void close() {
         stopped = true;
         while (!waiting.isEmpty()) {
-            requests.answered(waiting.remove().size);
+            requests.answered(waiting.remove().size());
         }
     }
 }

@@ -495,10 +495,10 @@ final class Session {
     /**
      * The session cannot wait any longer. What outlasts the connection takes effect without the answers.
      *
-     * @param waiting inputs of the {@link PacketOrder}
+     * @param waiting the packets in the {@link PacketOrder}
      * @param hasDisconnected whether the client has sent DISCONNECT
      */
-    void applyAtEnd(List<Object> waiting, DisconnectReason cause, boolean hasDisconnected) {
+    void applyAtEnd(List<Packet> waiting, DisconnectReason cause, boolean hasDisconnected) {
         boolean isBroken = cause == DisconnectReason.TAKEN_OVER || cause == DisconnectReason.KEEP_ALIVE;
         boolean hasLeft = hasDisconnected
                 || cause == DisconnectReason.CONNECTION_LOST
@@ -513,7 +513,7 @@ final class Session {
             }
         }
         boolean hasPublished = false;
-        for (Object input : waiting) {
+        for (Packet input : waiting) {
             if (connection.hasEnded()) {
                 return;
             } else if (input instanceof Packet.Publish publish && (hasLeft || publish.qos() == Qos.AT_MOST_ONCE)) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.cs.session.PacketOrder.Ending;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -393,7 +394,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         if (message instanceof Packet packet) {
             handle(packet);
         } else {
-            order.add(message);
+            Fault fault = (Fault) message;
+            order.add(Ending.FAULT, () -> reject(fault));
         }
         if (lastAcks != null) {
             lastAcks.check();
@@ -444,31 +446,31 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Lets an input of the {@link PacketOrder} take effect. */
-    private void apply(Object input) {
-        if (input instanceof Packet.Publish publish) {
-            session.publish(publish);
-        } else if (input instanceof Packet.Ack pubRel) {
-            session.publishes.onPubRel(pubRel.packetId());
-        } else if (input instanceof Packet.Subscribe subscribe) {
-            session.subscribes.onSubscribe(subscribe);
-        } else if (input instanceof Packet.Unsubscribe unsubscribe) {
-            session.unsubscribes().onUnsubscribe(unsubscribe);
-        } else if (input instanceof Packet.PingReq) {
-            send(new OutgoingPacket.PingResp()); // [MQTT-3.12.4-1]
-        } else if (input instanceof Packet.Auth auth) {
-            if (reauthentication == null) {
-                reauthentication = new Reauthentication(this, this::renewed);
-            }
-            reauthentication.onAuth(auth);
-        } else if (input instanceof Fault fault) {
-            reject(fault);
-        } else if (input instanceof LastAcks acks) {
-            await(acks);
-        } else if (input == DisconnectReason.DISCONNECT && mayCloseAtOnce()) {
-            close(DisconnectReason.DISCONNECT, "");
+    /** Hands a packet to its flow, when the {@link PacketOrder} has finished what must precede it. */
+    private void apply(Packet packet) {
+        switch (packet.type()) {
+            case PUBLISH -> session.publish((Packet.Publish) packet);
+            case PUBREL -> session.publishes.onPubRel(((Packet.Ack) packet).packetId());
+            case SUBSCRIBE -> session.subscribes.onSubscribe((Packet.Subscribe) packet);
+            case UNSUBSCRIBE -> session.unsubscribes().onUnsubscribe((Packet.Unsubscribe) packet);
+            case PINGREQ -> send(new OutgoingPacket.PingResp()); // [MQTT-3.12.4-1]
+            case AUTH -> reauthenticate((Packet.Auth) packet);
+            default -> throw new IllegalStateException(packet.type() + " does not wait for other packets");
+        }
+    }
+
+    private void reauthenticate(Packet.Auth auth) {
+        if (reauthentication == null) {
+            reauthentication = new Reauthentication(this, this::renewed);
+        }
+        reauthentication.onAuth(auth);
+    }
+
+    private void closeBehindInput(DisconnectReason reason) {
+        if (reason == DisconnectReason.DISCONNECT && mayCloseAtOnce()) {
+            close(reason, "");
         } else {
-            closeWhenIdle((DisconnectReason) input); // a will follows the messages
+            closeWhenIdle(reason); // a will follows the messages
         }
     }
 
@@ -516,13 +518,21 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
                 || (disconnects.endsSession() && !session.publishes.awaitsAnyPubRec() && !order.holdsQos2());
     }
 
-    /** Reads no further packets. The end is a {@link Fault} or a {@link DisconnectReason}. */
-    private void endInput(Object end) {
+    private void endInput(Fault fault) {
+        endInput(Ending.FAULT, () -> reject(fault));
+    }
+
+    private void endInput(DisconnectReason reason) {
+        endInput(Ending.INPUT_ENDED, () -> closeBehindInput(reason));
+    }
+
+    /** Reads no further packets, and closes the connection behind those that wait. */
+    private void endInput(Ending kind, Runnable close) {
         if (phase == Phase.READING) {
             stopReading();
             session.subscriptions.stopShared();
             session.retainAhead(order.waitingPublishes());
-            order.add(end);
+            order.add(kind, close);
         }
     }
 
@@ -660,7 +670,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             LastAcks acks = new LastAcks(reason, session.delivery, session.writer, close, lastAcks);
             lastAcks = acks;
             if (reason == DisconnectReason.SHUTDOWN && order.holdsSubscriptionChange()) {
-                order.add(acks); // the change must follow the messages that it waits for
+                order.add(Ending.STOP, () -> await(acks)); // the change must follow the messages that it waits for
             } else {
                 await(acks);
             }
@@ -764,7 +774,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     public void close(DisconnectReason why, String detail) {
         assert loop.executor().inEventLoop();
         DisconnectReason cause = lastAcks == null ? why : lastAcks.closing(why);
-        List<Object> waiting = order.stop();
+        List<Packet> waiting = order.stop();
         if (!hasEnded() && cause.keepsEarlierPackets()) {
             session.applyAtEnd(waiting, cause, leaving != null);
         }
