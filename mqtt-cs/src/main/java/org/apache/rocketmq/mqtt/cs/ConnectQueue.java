@@ -102,7 +102,7 @@ public final class ConnectQueue {
         public void await(Step next, Runnable then) {
             step = next;
             boolean hasPermit = logins.remove(this);
-            if (hasPermit || (hasRoom() && first() == null && !(next == Step.HANDSHAKE && isStartPlanned))) {
+            if (hasPermit || (makeRoom() && first() == null && !(next == Step.HANDSHAKE && isStartPlanned))) {
                 begin(then);
                 return;
             }
@@ -214,7 +214,7 @@ public final class ConnectQueue {
         return loop.ticker().nanoTime();
     }
 
-    private boolean hasRoom() {
+    private boolean makeRoom() {
         while (logins.size() + claims >= permits.count() && !logins.isEmpty() && nanosUntilExpiry() <= 0) {
             logins.remove(logins.iterator().next());
         }
@@ -240,7 +240,7 @@ public final class ConnectQueue {
         if (first() == null) {
             return;
         }
-        if (hasRoom()) {
+        if (makeRoom()) {
             planStart();
         } else if (resumes < MOST_RESUMES && !logins.isEmpty() && !isExpiryPlanned) {
             isExpiryPlanned = true;
@@ -267,7 +267,7 @@ public final class ConnectQueue {
 
     private void startSome() {
         isStartPlanned = false;
-        for (int started = 0; started < PERMITS && hasRoom(); started++) {
+        for (int started = 0; started < PERMITS && makeRoom(); started++) {
             Ticket next = first();
             if (next == null) {
                 break;

@@ -194,7 +194,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         }
         clientId = tenants.nameOf(id.value());
         ConnectionOrigin origin = ConnectionOrigin.of(channel);
-        if (isDenied(tenants.beforeLogin(id, connect.login().username()))) {
+        if (refuseIfDenied(tenants.beforeLogin(id, connect.login().username()))) {
             return;
         }
         Credentials credentials = origin.credentials(
@@ -212,7 +212,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
     private void logIn(Connect connect, Credentials credentials, PendingLogin pending) {
         ClientId id = credentials.client();
-        if (isLimited(node.connectionLimiter()
+        if (refuseIfLimited(node.connectionLimiter()
                 .reasonToReject(
                         tenants.intended(),
                         credentials.tenant().qualify(id),
@@ -261,7 +261,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         authentication.next(
                 data,
                 question -> {
-                    if (phase == Phase.CHECKING && !isTooLarge(question.size())) {
+                    if (phase == Phase.CHECKING && !refuseIfTooLarge(question.size())) {
                         phase = Phase.AWAITING_AUTH;
                         onAuth = packet -> {
                             if (authentication.isContinuedBy(packet)) {
@@ -280,7 +280,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                 fault -> failed(Result.UNAVAILABLE, "the authentication failed", fault));
     }
 
-    private boolean isTooLarge(int answerSize) {
+    private boolean refuseIfTooLarge(int answerSize) {
         boolean isTooLarge = answerSize > maxAnswerSize;
         if (isTooLarge) { // [MQTT5-3.1.2-24]
             end(Result.ANSWER_TOO_LARGE, "Maximum Packet Size: " + maxAnswerSize + ", the answer has " + answerSize);
@@ -288,14 +288,14 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         return isTooLarge;
     }
 
-    private boolean isLimited(@Nullable RejectReason reason) {
+    private boolean refuseIfLimited(@Nullable RejectReason reason) {
         if (reason != null) {
             end(Result.TURNED_AWAY, reason.tag());
         }
         return reason != null;
     }
 
-    private boolean isDenied(TenantCheck.@Nullable Denial denial) {
+    private boolean refuseIfDenied(TenantCheck.@Nullable Denial denial) {
         if (denial != null) {
             report(denial.reason(), denial.detail());
             end(Result.NOT_AUTHORIZED, denial.detail());
@@ -333,7 +333,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         TenantCheck.Denial denial =
                 tenants.afterLogin(accepted, requested, () -> countAuthFailure(requested), () -> {});
         clientId = tenants.nameOf(requested.value());
-        if (isDenied(denial)) {
+        if (refuseIfDenied(denial)) {
             return;
         }
         String overRate = node.rates().refusalOfConnections(accepted.tenant());
@@ -365,7 +365,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
             end(Result.NOT_AUTHORIZED, "will not allowed");
         } else if (!node.expectsMetadata()) { // the request would wait until the client gives up
             end(Result.UNAVAILABLE, "no contact with the metadata");
-        } else if (!isLimited(node.connectionLimiter().countConnect(id, address(), now()))) {
+        } else if (!refuseIfLimited(node.connectionLimiter().countConnect(id, address(), now()))) {
             unlessOvertaken(id, () -> acquireSession(connect, person, will, authentication, accepted));
         }
     }
@@ -430,7 +430,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         int keepAlive = properties.keepAliveSeconds(connect);
         PacketProperties answer = properties.of(connect, person);
         authentication.addTo(answer);
-        if (dialect.isMqtt5() && isTooLarge(new ConnAck(ReturnCode.ACCEPTED, false, answer).size())) {
+        if (dialect.isMqtt5() && refuseIfTooLarge(new ConnAck(ReturnCode.ACCEPTED, false, answer).size())) {
             return;
         }
         setTimeout(nanosLeft());

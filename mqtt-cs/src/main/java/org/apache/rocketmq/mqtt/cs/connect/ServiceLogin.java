@@ -118,7 +118,7 @@ public final class ServiceLogin {
             return;
         }
         ClientId requested = new ClientId(id);
-        if (isDenied(tenants.beforeLogin(requested, user), then)) {
+        if (refuseIfDenied(tenants.beforeLogin(requested, user), then)) {
             return;
         }
         Tenant intended = tenants.intended();
@@ -156,7 +156,7 @@ public final class ServiceLogin {
                     countFailure,
                     () -> node.connectionLimiter().authenticated(requested, userName, address()));
             clientId = tenants.nameOf(LogText.of(requested.value()));
-            if (!isDone && !isDenied(denial, then)) {
+            if (!isDone && !refuseIfDenied(denial, then)) {
                 then.authenticated(accepted.person(requested, address()), accepted.until());
             }
             return;
@@ -172,7 +172,7 @@ public final class ServiceLogin {
         then.denied();
     }
 
-    private boolean isDenied(TenantCheck.@Nullable Denial denial, Callbacks then) {
+    private boolean refuseIfDenied(TenantCheck.@Nullable Denial denial, Callbacks then) {
         if (denial != null) {
             refuse(Result.NOT_AUTHORIZED, denial.reason(), denial.detail());
             then.denied();
@@ -183,7 +183,7 @@ public final class ServiceLogin {
     /** Registers the connection under an id of its own, since a service has many connections with the same login. */
     public void open(ServiceClient client, InboundFlow inbound, Callbacks then) {
         String overRate = node.rates().refusalOfConnections(client.person().tenant());
-        if (isDenied(tenants.check(client.person().tenant()), then)) {
+        if (refuseIfDenied(tenants.check(client.person().tenant()), then)) {
             return;
         } else if (overRate != null) {
             refuseOverQuota(overRate, then);

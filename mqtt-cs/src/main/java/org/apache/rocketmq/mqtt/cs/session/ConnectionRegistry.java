@@ -196,14 +196,14 @@ public final class ConnectionRegistry {
         pendingClaims.merge(client, new PendingClaims(1, 0, null), (all, one) -> all.plus(1));
     }
 
-    /** A requested claim has got its turn. Returns whether the claim for a later CONNECT of the client had it before. */
-    boolean claimFollowsLater(ClientId client, long requestedAt) {
+    /** A requested claim is about to be sent. Returns false if the claim for a later CONNECT was sent before. */
+    boolean recordClaimSent(ClientId client, long requestedAt) {
         PendingClaims now = pendingClaims.computeIfPresent(
                 client,
                 (key, all) -> all.hasSentLater(requestedAt)
                         ? all
                         : new PendingClaims(all.count, all.highestEpoch, requestedAt));
-        return now != null && now.hasSentLater(requestedAt);
+        return now == null || !now.hasSentLater(requestedAt);
     }
 
     /** The connection is registered, or has failed. */

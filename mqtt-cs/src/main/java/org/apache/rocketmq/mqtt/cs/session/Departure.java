@@ -207,12 +207,11 @@ final class Departure extends ChannelInboundHandlerAdapter {
             step = Step.WRITES;
             delivery().pause();
             proceedSoon(); // the decoder may be running
-        } else if (step == Step.WRITES
-                && isAnswered()
-                && delivery().isQuiet()
-                && handler.output.writeAll()
-                && isWritten()) {
-            park();
+        } else if (step == Step.WRITES && isAnswered() && delivery().isQuiet() && handler.output.writeAll()) {
+            writeSession();
+            if (!isWriting) {
+                park();
+            }
         }
     }
 
@@ -245,7 +244,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
         return handler.isIdle() && session.subscriptions.all().stream().allMatch(SubscriptionState::isDelivering);
     }
 
-    private boolean isWritten() {
+    private void writeSession() {
         if (!isWriting) {
             isWriting = true;
             session.writer.flush(() -> {
@@ -253,7 +252,6 @@ final class Departure extends ChannelInboundHandlerAdapter {
                 proceedSoon(); // behind the other callbacks of this write
             });
         }
-        return !isWriting;
     }
 
     private void park() {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.apache.rocketmq.mqtt.cs.session.publish.PublishServices;
 import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
@@ -22,6 +21,7 @@ import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
 import org.apache.rocketmq.mqtt.cs.guard.TenantRates;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 import org.apache.rocketmq.mqtt.cs.session.publish.LeaseWaiters;
+import org.apache.rocketmq.mqtt.cs.session.publish.PublishServices;
 import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscribeChecks;
 import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionContext;
 import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionMemory;
@@ -132,8 +132,11 @@ public record NodeServices(
                 pendingWrites,
                 connectionLimiter,
                 overload,
-                new Internals(new SubscriptionContext.Shared(
-                        host, settings, ports, devices, groups, subscribeChecks, meters.subscriptions), new PublishServices(settings, ports, store, permissions, leaseWaiters, meters.publishes, observer)),
+                new Internals(
+                        new SubscriptionContext.Shared(
+                                host, settings, ports, devices, groups, subscribeChecks, meters.subscriptions),
+                        new PublishServices(
+                                settings, ports, store, permissions, leaseWaiters, meters.publishes, observer)),
                 new Succession(ports, registry, permissions, subscribeChecks, lateChecks),
                 survey,
                 Rechecks.of(registry, lateChecks, survey, devices.tenants()),

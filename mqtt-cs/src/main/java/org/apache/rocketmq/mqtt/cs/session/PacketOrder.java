@@ -1,20 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import java.util.stream.Stream;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.collect.SlimQueue;
 import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
-import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
-import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
 import org.apache.rocketmq.mqtt.cs.session.connection.LastAcks;
 import org.apache.rocketmq.mqtt.cs.session.connection.PendingRequests;
 import org.jspecify.annotations.Nullable;
@@ -300,7 +297,7 @@ final class PacketOrder {
 
     /** The wait for known messages does not outlast a failure of the metadata, so it begins again. */
     private boolean awaitRetainedOf(Packet.Unsubscribe packet) {
-        if (connection.hasInputEnded() || !session.subscribes.awaitsRetained(packet.filters())) {
+        if (connection.hasInputEnded() || !session.subscribes.waitForRetained(packet.filters())) {
             return true;
         }
         known = KnownMessages.NOT_AWAITED;

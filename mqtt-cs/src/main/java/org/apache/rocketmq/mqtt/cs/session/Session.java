@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.apache.rocketmq.mqtt.cs.session.publish.PublishFlow;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.Collections;
@@ -47,6 +46,7 @@ import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
 import org.apache.rocketmq.mqtt.cs.session.connection.PendingRequests;
 import org.apache.rocketmq.mqtt.cs.session.connection.Ticket;
 import org.apache.rocketmq.mqtt.cs.session.publish.MessageHold;
+import org.apache.rocketmq.mqtt.cs.session.publish.PublishFlow;
 import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscribeFlow;
 import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscribeSteps;
 import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionContext;
@@ -151,7 +151,14 @@ final class Session {
         this.subscriptions = new Subscriptions(context);
         this.steps = new SubscribeSteps(context, subscriptions);
 
-        this.publishes = new PublishFlow(connection, node.internals().publishing(), new RegisteredClaim(ownership.slot(), node.takeovers(), loop.executor()), writer, delivery, requests, onFinished);
+        this.publishes = new PublishFlow(
+                connection,
+                node.internals().publishing(),
+                new RegisteredClaim(ownership.slot(), node.takeovers(), loop.executor()),
+                writer,
+                delivery,
+                requests,
+                onFinished);
         if (ownership.expirySeconds == 0) {
             ownership.slot().permit.sessionEnds();
         }

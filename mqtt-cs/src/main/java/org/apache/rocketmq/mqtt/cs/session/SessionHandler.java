@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.apache.rocketmq.mqtt.cs.session.PacketOrder.Ending;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -50,6 +49,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
 import org.apache.rocketmq.mqtt.cs.memory.ClientOutput;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
+import org.apache.rocketmq.mqtt.cs.session.PacketOrder.Ending;
 import org.apache.rocketmq.mqtt.cs.session.SessionOwnership.Owned;
 import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
 import org.apache.rocketmq.mqtt.cs.session.connection.ClientRights;
@@ -387,7 +387,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (hasEnded() || (lastAcks != null && !lastAcks.admits(message, hasRoom() || onlyAwaitsTurn()))) {
+        if (hasEnded() || (lastAcks != null && !lastAcks.admit(message, hasRoom() || onlyAwaitsTurn()))) {
             return;
         }
         noticed(LinkActivity.PACKET);
@@ -659,7 +659,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     public void closeAfterAcks(DisconnectReason reason, String detail) {
         if (reason == DisconnectReason.SHUTDOWN
                 && phase == Phase.READING
-                && ownership.awaitsWillDelay(() -> closeAfterAcks(reason, detail))) {
+                && ownership.delayWillBefore(() -> closeAfterAcks(reason, detail))) {
             return;
         }
         Runnable close =
@@ -773,7 +773,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     @Override
     public void close(DisconnectReason why, String detail) {
         assert loop.executor().inEventLoop();
-        DisconnectReason cause = lastAcks == null ? why : lastAcks.closing(why);
+        DisconnectReason cause = lastAcks == null ? why : lastAcks.endWait(why);
         List<Packet> waiting = order.stop();
         if (!hasEnded() && cause.keepsEarlierPackets()) {
             session.applyAtEnd(waiting, cause, leaving != null);

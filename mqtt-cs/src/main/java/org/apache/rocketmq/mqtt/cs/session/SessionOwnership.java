@@ -91,7 +91,7 @@ public final class SessionOwnership {
     private static final class Admission {
         final ConnectQueue.Ticket ticket;
         final long requestedAt;
-        CompletableFuture<Void> turn = new CompletableFuture<>();
+        CompletableFuture<Void> permitted = new CompletableFuture<>();
 
         /** The queue has preferred a later CONNECT of the client, which this one must not take over. */
         boolean isOvertaken;
@@ -172,13 +172,13 @@ public final class SessionOwnership {
         if (!ended) {
             claim(
                     () -> sessions.claim(request(isFresh), login.person, approvedEpoch, () -> !ended),
-                    occupied -> succeed(login, occupied),
+                    occupied -> decideSuccession(login, occupied),
                     login.onDone,
                     login.onFailure);
         }
     }
 
-    private void succeed(Login login, Occupied occupied) {
+    private void decideSuccession(Login login, Occupied occupied) {
         PortCall.call(
                 owner,
                 () -> node.succession().decide(login.person, occupied, owner),
@@ -247,7 +247,7 @@ public final class SessionOwnership {
         asking = answered;
         PortCall.call(
                 owner,
-                moved == null ? () -> afterRelease(request) : request,
+                moved == null ? () -> sendWhenAdmitted(request) : request,
                 answer -> {
                     if (admission != null) {
                         admission.ticket.claimAnswered();
@@ -280,9 +280,10 @@ public final class SessionOwnership {
     }
 
     /** The claim of a connection that has ended meanwhile could close the client's next one. */
-    private CompletionStage<Answer> afterRelease(Supplier<CompletionStage<Answer>> request) {
-        Supplier<CompletionStage<Answer>> ifWanted = () ->
-                ended || isOvertaken() ? CompletableFuture.failedStage(new CancellationException()) : request.get();
+    private CompletionStage<Answer> sendWhenAdmitted(Supplier<CompletionStage<Answer>> request) {
+        Supplier<CompletionStage<Answer>> ifWanted = () -> ended || !recordClaimSent()
+                ? CompletableFuture.failedStage(new CancellationException())
+                : request.get();
         return node.takeovers()
                 .afterRelease(client, loop, () -> admitted().thenCompose(permit -> ifWanted.get()))
                 .thenCompose(answer -> node.registry().afterArrival(client).thenApply(arrived -> answer));
@@ -292,19 +293,19 @@ public final class SessionOwnership {
         if (admission == null || ended) {
             return CompletableFuture.completedStage(null);
         }
-        CompletableFuture<Void> turn = new CompletableFuture<>();
-        admission.turn = turn;
-        admission.ticket.await(ConnectQueue.Step.CLAIM, () -> turn.complete(null));
-        return turn;
+        CompletableFuture<Void> permitted = new CompletableFuture<>();
+        admission.permitted = permitted;
+        admission.ticket.await(ConnectQueue.Step.CLAIM, () -> permitted.complete(null));
+        return permitted;
     }
 
-    private boolean isOvertaken() {
+    private boolean recordClaimSent() {
         if (admission == null) {
-            return false;
+            return true;
         }
-        admission.isOvertaken = node.registry().claimFollowsLater(client, admission.requestedAt)
+        admission.isOvertaken = !node.registry().recordClaimSent(client, admission.requestedAt)
                 && node.host().nanos() - admission.requestedAt >= LaterConnections.LONG_WAIT.toNanos();
-        return admission.isOvertaken;
+        return !admission.isOvertaken;
     }
 
     private void claimed(
@@ -442,7 +443,7 @@ public final class SessionOwnership {
             releaseUnused(claim);
         } else if (admission != null && admission.ticket.isWaiting()) {
             admission.ticket.release(); // the client's next connection would wait for this turn
-            admission.turn.complete(null);
+            admission.permitted.complete(null);
         }
     }
 
@@ -480,7 +481,7 @@ public final class SessionOwnership {
         }
     }
 
-    /** The will belongs to this moment, however long it waits for its turn. May be called again. */
+    /** The will belongs to this moment, however long it waits to be stored. May be called again. */
     void noteClosed() {
         closedAtMillis = closedAtMillis == 0 ? node.host().millis() : closedAtMillis;
     }
@@ -500,7 +501,7 @@ public final class SessionOwnership {
     }
 
     /** Whether a stopping gateway must keep the connection open for now. If so, {@code close} runs later. */
-    boolean awaitsWillDelay(Runnable close) {
+    boolean delayWillBefore(Runnable close) {
         if (drainedWill == null && hasWill() && !ended) {
             drainedWill = DrainedWill.delay(node, loop, slot().claim(), () -> claimEnd != null, () -> {
                 if (!ended) {
@@ -568,20 +569,24 @@ public final class SessionOwnership {
             endClaim(
                     "claim of " + client,
                     held,
-                    inTurn(reason, registered.permit.hasMessages() ? afterHold(release) : release));
+                    behindHeldMessages(reason, registered.permit.hasMessages() ? afterBrokerChange(release) : release));
             return;
         }
         Supplier<CompletionStage<Void>> withWill = () -> endWithWill(held, last);
         // A drained client's will is not sent now, and its gateway may be gone before a hold ends.
         boolean sends = drainedWill == null || registered.permit.hasMessages();
-        endClaim("will and claim of " + client, held, inTurn(reason, sends ? afterHold(withWill) : withWill));
+        endClaim(
+                "will and claim of " + client,
+                held,
+                behindHeldMessages(reason, sends ? afterBrokerChange(withWill) : withWill));
     }
 
     /**
      * Ends the claim behind the held messages: the metadata would refuse to retain them afterwards. Links can break by the
      * thousand, so their ends also wait for each other.
      */
-    private Supplier<CompletionStage<Void>> inTurn(DisconnectReason reason, Supplier<CompletionStage<Void>> end) {
+    private Supplier<CompletionStage<Void>> behindHeldMessages(
+            DisconnectReason reason, Supplier<CompletionStage<Void>> end) {
         Supplier<CompletionStage<Void>> paced = reason.isBrokenLink() ? () -> brokenLinks.add(end) : end;
         MessageHold hold = slot().hold;
         return hold == null
@@ -589,8 +594,8 @@ public final class SessionOwnership {
                 : () -> hold.released.thenCompose(done -> node.store().afterAdmissions(client, loop, paced));
     }
 
-    private Supplier<CompletionStage<Void>> afterHold(Supplier<CompletionStage<Void>> end) {
-        return () -> node.takeovers().afterHold(slot(), loop, end);
+    private Supplier<CompletionStage<Void>> afterBrokerChange(Supplier<CompletionStage<Void>> end) {
+        return () -> node.takeovers().afterBrokerChange(slot(), loop, end);
     }
 
     private CompletionStage<Void> endWithWill(Claim held, List<SessionChange> last) {

@@ -124,7 +124,7 @@ public final class Takeovers implements RouteListener {
         this.unwritten = new UnwrittenChanges(
                 Math.min(MAX_KEPT_BYTES, Runtime.getRuntime().maxMemory() / 32));
         peers.serve(Service.TAKEOVER, (node, request) -> answer(decode(request), node));
-        SESSION_END.serve(peers, (node, end) -> CompletableFuture.completedStage(accepts(end)));
+        SESSION_END.serve(peers, (node, end) -> CompletableFuture.completedStage(acceptEnd(end)));
     }
 
     private CompletionStage<Payload> answer(Claim asked, String node) {
@@ -133,13 +133,13 @@ public final class Takeovers implements RouteListener {
         CompletionStage<Void> closed =
                 registry.afterArrival(claim.client()).thenCompose(arrived -> registry.disconnectOlder(claim, node));
         CompletionStage<LastChanges> kept = endsAll ? unwritten.knownBefore(claim) : unwritten.before(claim);
-        return isHeldUp(closed, asked)
+        return awaitBriefly(closed, asked)
                 .thenCompose(isHeld -> isHeld
                         ? CompletableFuture.completedStage(true)
-                        : closed.thenCompose(done -> isHeldUp(registry.lastMessagesOf(claim.client()), asked)))
+                        : closed.thenCompose(done -> awaitBriefly(registry.lastMessagesOf(claim.client()), asked)))
                 .thenCompose(isHeld -> isHeld
                         ? CompletableFuture.completedStage(LastChanges.ASK_AGAIN)
-                        : kept.thenApply(last -> answerWith(
+                        : kept.thenApply(last -> encodeAnswer(
                                 endsAll || sessions.storesSentAhead() ? last : ofFenced(claim, last, false), claim)));
     }
 
@@ -149,7 +149,7 @@ public final class Takeovers implements RouteListener {
      * @return whether the step is unfinished after a time in which messages were held. The other node then asks again,
      *     unless it no longer waits for this one's lease
      */
-    private CompletionStage<Boolean> isHeldUp(CompletionStage<Void> step, Claim asked) {
+    private CompletionStage<Boolean> awaitBriefly(CompletionStage<Void> step, Claim asked) {
         boolean wasHolding = held.isHolding();
         return host.within(patience, step)
                 .handle((done, late) -> late != null
@@ -158,7 +158,7 @@ public final class Takeovers implements RouteListener {
                         && nodes.isLeaseSure());
     }
 
-    private Payload answerWith(LastChanges last, Claim claim) {
+    private Payload encodeAnswer(LastChanges last, Claim claim) {
         long disconnected = wills.fence.discardedEpoch(claim.client());
         Payload answer = new LastChanges(last.epoch(), last.changes(), disconnected).encode();
         if (answer.size() <= MAX_ANSWER_BYTES) {
@@ -180,7 +180,8 @@ public final class Takeovers implements RouteListener {
      *
      * @param end is called on the event loop
      */
-    CompletionStage<Void> afterHold(ConnectionSlot slot, EventExecutor loop, Supplier<CompletionStage<Void>> end) {
+    CompletionStage<Void> afterBrokerChange(
+            ConnectionSlot slot, EventExecutor loop, Supplier<CompletionStage<Void>> end) {
         return held.isHolding()
                 ? held.afterHold()
                         .thenCompose(released -> slot.permit.lastMessages())
@@ -206,7 +207,7 @@ public final class Takeovers implements RouteListener {
                 .exceptionally(unconfirmed -> false);
     }
 
-    private boolean accepts(SessionEnd end) {
+    private boolean acceptEnd(SessionEnd end) {
         Waiting next = waiting.get(end.later);
         return next != null
                 && (!next.claimed.isPresent()
@@ -264,7 +265,7 @@ public final class Takeovers implements RouteListener {
     /** The store ignores the changes unless their claim is the latest. */
     private CompletionStage<Void> releaseFor(String node, ClientId client) {
         return host.within(LONGEST_WAIT_FOR_CHANGES, askToRelease(node, new Claim(client, LEASE_ENDED)))
-                .handle((answer, fault) -> changesIn(answer))
+                .handle((answer, fault) -> readAnswer(answer))
                 .thenCompose(last -> last.changes().isEmpty()
                         ? CompletableFuture.completedStage(null)
                         : sessions.release(new Claim(client, last.epoch()), last.changes()));
@@ -286,7 +287,7 @@ public final class Takeovers implements RouteListener {
         CompletableFuture<LastChanges> withoutAnswer = new CompletableFuture<>();
         waiting.put(claimed.claim(), new Waiting(claimed, withoutAnswer));
         return awaitRelease(node, claimed, loop).thenCompose(answer -> {
-            LastChanges told = changesIn(answer);
+            LastChanges told = readAnswer(answer);
             CompletionStage<LastChanges> found = answer == null
                     ? host.within(patience, findLateEnd(claimed)).exceptionally(unknown -> told)
                     : CompletableFuture.completedStage(told);
@@ -363,7 +364,7 @@ public final class Takeovers implements RouteListener {
         return Stages.invoke(() -> peers.ask(node, Service.TAKEOVER, encode(claim)));
     }
 
-    private LastChanges changesIn(@Nullable Payload answer) {
+    private LastChanges readAnswer(@Nullable Payload answer) {
         if (answer == null) {
             unanswered.increment();
             return LastChanges.NONE;

@@ -25,7 +25,7 @@ import org.apache.rocketmq.mqtt.cs.Timers;
  * earlier releases and plug-ins, this node remembers discarded wills for a while, and tells of them in its answer to a
  * takeover. Safe for any thread.
  */
- final class WillFence {
+final class WillFence {
     private static final Duration DISCARD_MEMORY = Duration.ofSeconds(10);
 
     private final Wills store;
@@ -38,7 +38,7 @@ import org.apache.rocketmq.mqtt.cs.Timers;
     /** Other nodes get the wills that were due to this one when it loses its lease. */
     private final AtomicInteger leaseLosses = new AtomicInteger();
 
-     WillFence(Ports ports, Backoff pauses) {
+    WillFence(Ports ports, Backoff pauses) {
         this.store = PluginWills.complete(ports.wills());
         this.nodes = ports.nodes();
         this.pauses = pauses;
@@ -51,7 +51,7 @@ import org.apache.rocketmq.mqtt.cs.Timers;
      *
      * @param ended completes, on any thread, when the claim has ended in the metadata
      */
-     void discard(Claim claim, CompletionStage<Void> ended, EventExecutor loop) {
+    void discard(Claim claim, CompletionStage<Void> ended, EventExecutor loop) {
         if (loop.isShuttingDown()) {
             return;
         }
@@ -70,18 +70,18 @@ import org.apache.rocketmq.mqtt.cs.Timers;
      * Without fencing, a {@link #discard} leaves a will that was due already. The client's next gateway may not reach
      * this one.
      */
-     void claimEnded(Claim claim, EventExecutor loop) {
+    void claimEnded(Claim claim, EventExecutor loop) {
         if (isDiscarded(claim) && !store.isFencing()) {
             CompletionStage<Void> unused = Retry.on(loop, pauses).run(failures -> store.discardDue(claim));
         }
     }
 
     /** The epoch of the last {@link #discard} of a client; 0 if the store knows of it. */
-     long discardedEpoch(ClientId client) {
+    long discardedEpoch(ClientId client) {
         return discarded.getOrDefault(client, 0L);
     }
 
-     boolean isDiscarded(Claim claim) {
+    boolean isDiscarded(Claim claim) {
         return discardedEpoch(claim.client()) == claim.epoch();
     }
 
@@ -89,7 +89,7 @@ import org.apache.rocketmq.mqtt.cs.Timers;
      * For a claim that one of this node has ended. Without fencing, a discarded will is due until it is reported as
      * stored.
      */
-     CompletionStage<Boolean> isDueAfterTakeover(Claim ended) {
+    CompletionStage<Boolean> isDueAfterTakeover(Claim ended) {
         if (isDiscarded(ended)) {
             return CompletableFuture.completedStage(!store.isFencing());
         }
@@ -97,7 +97,7 @@ import org.apache.rocketmq.mqtt.cs.Timers;
     }
 
     /** Asks whether a will that is due now is still due here. Without fencing, a question costs a log entry. */
-     Supplier<CompletionStage<Boolean>> staysDue(Claim ended) {
+    Supplier<CompletionStage<Boolean>> staysDue(Claim ended) {
         int losses = leaseLosses.get();
         return () -> store.isFencing() || leaseLosses.get() != losses
                 ? store.isDueHere(ended)
@@ -105,7 +105,7 @@ import org.apache.rocketmq.mqtt.cs.Timers;
     }
 
     /** Whether the node is sure of the lease that it has now. */
-     BooleanSupplier presentLease() {
+    BooleanSupplier presentLease() {
         int losses = leaseLosses.get();
         return () -> nodes.isLeaseSure() && leaseLosses.get() == losses;
     }
@@ -114,7 +114,7 @@ import org.apache.rocketmq.mqtt.cs.Timers;
      * The permit for an attempt that begins now. Without fencing, one that begins in doubt lasts until the lease is
      * lost.
      */
-     BooleanSupplier permit() {
+    BooleanSupplier permit() {
         int losses = leaseLosses.get();
         return store.isFencing() || nodes.isLeaseSure() ? presentLease() : () -> leaseLosses.get() == losses;
     }

@@ -19,7 +19,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
  */
 public record AckFlow(ClientConnection connection, SessionDelivery delivery, Counter acks, Tracer tracer) {
     public void onPubAck(int packetId, int reasonCode) {
-        if (isValid(PacketType.PUBACK, packetId)) {
+        if (validate(PacketType.PUBACK, packetId)) {
             if (ReasonCode.isError(reasonCode)) {
                 refused(packetId, reasonCode);
             } else {
@@ -34,7 +34,7 @@ public record AckFlow(ClientConnection connection, SessionDelivery delivery, Cou
      * delivered [MQTT5-4.4.0-2].
      */
     public void onPubRec(int packetId, int reasonCode) {
-        if (!isValid(PacketType.PUBREC, packetId)) {
+        if (!validate(PacketType.PUBREC, packetId)) {
             return;
         }
         if (ReasonCode.isError(reasonCode)) {
@@ -48,7 +48,7 @@ public record AckFlow(ClientConnection connection, SessionDelivery delivery, Cou
     }
 
     public void onPubComp(int packetId) {
-        if (isValid(PacketType.PUBCOMP, packetId)) {
+        if (validate(PacketType.PUBCOMP, packetId)) {
             acknowledged(packetId);
             delivery.pubComp(packetId);
         }
@@ -71,7 +71,7 @@ public record AckFlow(ClientConnection connection, SessionDelivery delivery, Cou
         }
     }
 
-    private boolean isValid(PacketType received, int packetId) {
+    private boolean validate(PacketType received, int packetId) {
         Delivery message = delivery.inFlight(packetId);
         if (message == null) {
             return true;

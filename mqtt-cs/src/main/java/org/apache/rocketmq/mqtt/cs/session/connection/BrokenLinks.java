@@ -92,7 +92,7 @@ public final class BrokenLinks {
     }
 
     private void startWaiting() {
-        while (!waiting.isEmpty() && hasRoom()) {
+        while (!waiting.isEmpty() && makeRoom()) {
             start(waiting.remove());
         }
         if (!waiting.isEmpty() && !isCheckPlanned && !loop.isShuttingDown()) {
@@ -105,7 +105,7 @@ public final class BrokenLinks {
         }
     }
 
-    private boolean hasRoom() {
+    private boolean makeRoom() {
         if (running.size() >= AT_ONCE && nanosUntilSlow() <= 0) {
             running.remove(running.iterator().next());
         }

@@ -86,7 +86,7 @@ public final class LastAcks {
      * Whether the session handles an input. Other packets than acknowledgements count as unread from the first for which
      * the gateway has no room, or which needs deliveries that end with a stop. A stop can take long, so it answers pings.
      */
-    public boolean admits(Object input, boolean hasRoom) {
+    public boolean admit(Object input, boolean hasRoom) {
         ignoresOthers |= !hasRoom || (reason == DisconnectReason.SHUTDOWN && needsDeliveries(input));
         return !ignoresOthers
                 || (input instanceof Packet.PingReq && hasRoom && reason == DisconnectReason.SHUTDOWN)
@@ -138,7 +138,7 @@ public final class LastAcks {
     }
 
     /** The session closes. Returns why: a client that leaves meanwhile does not change the reason of the gateway. */
-    public DisconnectReason closing(DisconnectReason cause) {
+    public DisconnectReason endWait(DisconnectReason cause) {
         cancel();
         boolean hasLeft = cause == DisconnectReason.CONNECTION_LOST
                 || cause == DisconnectReason.DISCONNECT

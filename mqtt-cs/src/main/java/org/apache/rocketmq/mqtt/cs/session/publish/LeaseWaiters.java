@@ -40,7 +40,7 @@ public final class LeaseWaiters {
     }
 
     /** Whether the lease is sure. If not, the task runs once, on any thread, when it is worth asking again. */
-    boolean isSureOrWakes(Runnable task, EventExecutor loop) {
+    boolean awaitSure(Runnable task, EventExecutor loop) {
         if (nodes.isLeaseSure()) {
             return true;
         }

@@ -128,8 +128,7 @@ public final class PublishFlow {
     }
 
     private CompletionStage<Void> awaitUnfinished() {
-        return claim.awaitEarlierSends(unfinished)
-                .thenRun(() -> connection.execute(this::forgetUnfinished));
+        return claim.awaitEarlierSends(unfinished).thenRun(() -> connection.execute(this::forgetUnfinished));
     }
 
     private void forgetUnfinished() {
@@ -184,7 +183,8 @@ public final class PublishFlow {
     public boolean isStoredAlone(Publish publish) {
         return publish.retain()
                 && publish.qos() == Qos.EXACTLY_ONCE
-                && received().isOfEarlierConnection(publish.packetId());
+                && received != null
+                && received.isOfEarlierConnection(publish.packetId());
     }
 
     public boolean awaitsPubRec(int packetId) {
@@ -244,7 +244,7 @@ public final class PublishFlow {
             }
             return;
         }
-        if (publish.qos() == Qos.EXACTLY_ONCE && !publish.dup() && exceedsReceiveMaximum()) {
+        if (publish.qos() == Qos.EXACTLY_ONCE && !publish.dup() && rejectIfOverReceiveMaximum()) {
             return;
         }
         Refusal refusal = check(publish);
@@ -438,7 +438,7 @@ public final class PublishFlow {
      * a burst by reading more slowly, as from clients of MQTT 3.x. Messages of QoS 1, and those that a client sends again
      * after a reconnect, are always accepted: otherwise each of its connections would end in the same way.
      */
-    private boolean exceedsReceiveMaximum() {
+    private boolean rejectIfOverReceiveMaximum() {
         int most = node.settings().protocol().receiveMaximum();
         boolean isTold = connection.client().dialect().isMqtt5()
                 && connection.client().requested().wantsLimits();

@@ -2,25 +2,15 @@
 package org.apache.rocketmq.mqtt.cs.session.publish;
 
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
-import org.apache.rocketmq.mqtt.cs.Gauge;
 import org.apache.rocketmq.mqtt.cs.LogText;
-import org.apache.rocketmq.mqtt.cs.codec.Fault;
-import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
-import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionMeters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

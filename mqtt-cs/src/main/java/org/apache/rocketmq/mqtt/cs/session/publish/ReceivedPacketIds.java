@@ -68,8 +68,7 @@ final class ReceivedPacketIds {
      * @param isNew false if an earlier connection has received the message, so that it may be stored
      * @param recorded completes when the session has the packet id; null if nothing must be written
      */
-    record Received(
-            String key, boolean isNew, @Nullable CompletionStage<Void> recorded) {}
+    record Received(String key, boolean isNew, @Nullable CompletionStage<Void> recorded) {}
 
     ReceivedPacketIds(ClientConnection connection, Formats formats, SessionWriter writer, long epoch) {
         this.connection = connection;

@@ -84,7 +84,7 @@ final class RecordQueue {
     private void releaseWithoutMetadata(Entry entry) {
         entry.timeout = connection.schedule(
                 () -> {
-                    if (entry.isRecorded && isLeaseSure()) {
+                    if (entry.isRecorded && awaitSureLease()) {
                         releaseWithoutMetadata(entry);
                     } else {
                         release(entry);
@@ -102,12 +102,12 @@ final class RecordQueue {
         return allowed;
     }
 
-    private boolean isOnlyWriter() {
-        return (earlierSent == null || earlierSent.isDone()) && isLeaseSure();
+    private boolean awaitOnlyWriter() {
+        return (earlierSent == null || earlierSent.isDone()) && awaitSureLease();
     }
 
-    private boolean isLeaseSure() {
-        return lease.isSureOrWakes(wake, connection.executor());
+    private boolean awaitSureLease() {
+        return lease.awaitSure(wake, connection.executor());
     }
 
     /** Releases the held messages after the end of the connection, when its permit decides about them. */
@@ -117,7 +117,7 @@ final class RecordQueue {
     }
 
     private void checkHeld() {
-        if (held.isEmpty() || (!connection.hasEnded() && !isOnlyWriter())) {
+        if (held.isEmpty() || (!connection.hasEnded() && !awaitOnlyWriter())) {
             return;
         }
         while (!held.isEmpty()) {

@@ -119,7 +119,7 @@ public record SubscribeChecks(Permissions permissions, int maxFilters, Sessions 
                 .detail();
     }
 
-    /** Like {@link #hasRoomFor}, for the session of an absent client. */
+    /** Like {@link #checkRoomFor}, for the session of an absent client. */
     public boolean fitsIn(SessionState state, TopicFilter filter) {
         int characters = state.subscriptions().keySet().stream()
                 .mapToInt(each -> each.value().length())
@@ -133,7 +133,7 @@ public record SubscribeChecks(Permissions permissions, int maxFilters, Sessions 
     }
 
     /** Whether the client may have one more subscription, beside so many filters of so many characters. */
-    boolean hasRoomFor(ConnectedClient client, TopicFilter filter, int filters, long characters) {
+    boolean checkRoomFor(ConnectedClient client, TopicFilter filter, int filters, long characters) {
         String limit = null;
         if (client.isStored() && !canStore(characters + filter.value().length())) {
             limit = "filters of " + characters + " characters (expected: fewer)";

@@ -98,7 +98,7 @@ public final class SubscribeFlow {
      * Whether retained messages of these filters are still being read, so that an UNSUBSCRIBE must wait. If that takes
      * as long as a SUBSCRIBE may, the connection is closed.
      */
-    public boolean awaitsRetained(List<TopicFilter> filters) {
+    public boolean waitForRetained(List<TopicFilter> filters) {
         for (TopicFilter filter : filters) {
             SubscriptionState subscription = steps.subscriptions().find(filter);
             Duration wait = subscription == null || subscription.delivery == null

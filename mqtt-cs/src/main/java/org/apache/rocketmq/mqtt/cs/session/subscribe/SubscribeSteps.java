@@ -119,7 +119,7 @@ public record SubscribeSteps(SubscriptionContext context, Subscriptions subscrip
             } else {
                 existing.waiting.add(request);
             }
-        } else if (subscriptions.hasRoomFor(wanted.filter())) {
+        } else if (subscriptions.checkRoomFor(wanted.filter())) {
             SubscriptionState subscription = subscriptions.add(wanted, request.packet.offset);
             subscription.waiting.add(request);
             subscription.addRequest(request);

@@ -67,7 +67,8 @@ public final class SubscriptionResume {
 
     /** Does most of the work of {@link #resume} for a large session beforehand, in slices. Nothing is delivered yet. */
     public void prepare(SessionState state, StartPoint now, Absence absence, Runnable then) {
-        if (!resumesGradually(state)) {
+        beginGradualIfLarge(state);
+        if (gradual == null) {
             then.run();
             return;
         }
@@ -90,11 +91,10 @@ public final class SubscriptionResume {
                 });
     }
 
-    private boolean resumesGradually(SessionState state) {
+    private void beginGradualIfLarge(SessionState state) {
         if (gradual == null && state.subscriptions().size() > Slices.SIZE) {
             gradual = new GradualResume(context.delivery(), state, context.events()::messagesExpired);
         }
-        return gradual != null;
     }
 
     /**
@@ -106,7 +106,8 @@ public final class SubscriptionResume {
      */
     public void resume(SessionState state, StartPoint now, Absence absence, Set<TopicFilter> routed) {
         Map<TopicFilter, Qos> left = state.subscriptions();
-        if (resumesGradually(state)) {
+        beginGradualIfLarge(state);
+        if (gradual != null) {
             left = left.entrySet().stream()
                     .filter(each -> subscriptions.find(each.getKey()) == null)
                     .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));

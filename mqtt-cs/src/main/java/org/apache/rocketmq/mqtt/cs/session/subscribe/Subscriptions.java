@@ -74,8 +74,8 @@ public final class Subscriptions {
         return false;
     }
 
-    boolean hasRoomFor(TopicFilter filter) {
-        return context.checks().hasRoomFor(context.client(), filter, subscriptions.size(), characters);
+    boolean checkRoomFor(TopicFilter filter) {
+        return context.checks().checkRoomFor(context.client(), filter, subscriptions.size(), characters);
     }
 
     /** @param offset for a replay */
@@ -202,7 +202,7 @@ public final class Subscriptions {
             SubscriptionState existing = subscriptions.get(wanted.filter());
             if (existing != null) {
                 existing.wanted = wanted;
-            } else if (hasRoomFor(wanted.filter())) {
+            } else if (checkRoomFor(wanted.filter())) {
                 add(wanted, offset);
             }
         }
