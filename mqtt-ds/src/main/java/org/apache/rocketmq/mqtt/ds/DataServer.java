@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
+import org.apache.rocketmq.mqtt.ds.broker.TrialSends;
+import org.apache.rocketmq.mqtt.ds.broker.ClusterHooks;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -130,7 +133,8 @@ public final class DataServer implements AutoCloseable {
     private final LightQueueDispatcher dispatcher;
     private final BackendReader backend;
     private final SubscribedQueues subscribedQueues;
-    private final LmqMessageStore store;
+    private final DisplacedEntries displaced;
+private final LmqMessageStore store;
     private final LayoutAgreement layout;
     private final LmqRetryStore retries;
     private final OrphanedBursts orphans;
@@ -220,15 +224,6 @@ public final class DataServer implements AutoCloseable {
         this.gateways = metadata.gateways();
         this.formats = new EarlierFormats(gateways.nodes());
         this.bookmarks = metadata.bookmarks();
-        cluster = new Cluster(
-                host,
-                network,
-                settings.nameServers(),
-                settings.access(),
-                settings.maxFileLightQueues(),
-                metadata.bookmarks(),
-                scheduler,
-                meters);
         Set<String> closed = settings.topicAccess().closed();
         Set<String> reserved = new HashSet<>(settings.reservedTopics());
         reserved.removeAll(closed);
@@ -236,7 +231,19 @@ public final class DataServer implements AutoCloseable {
         parents = new ParentTopics(settings.defaultParentTopic(), reserved, closed);
         Set<String> own = new HashSet<>(reserved);
         own.add(settings.defaultParentTopic());
-        cluster.calls().useOwners(new NamespaceOwners(own, Tenants.none()));
+SendSettings sending = settings.forSending();
+RouteCopy runs = routes instanceof RouteCopy copy ? copy : null;
+ClusterHooks hooks = new ClusterHooks(new NamespaceOwners(own, Tenants.none()), this::repair, this::isRouted, this::confirmBoundary,
+new TrialSends(this::trialQueue, sending.sendTimeout().toMillis(), sending.awaitSlave()), formats::hasFirstEntries, formats::hasLongLogs);
+        cluster = new Cluster(
+                host,
+                network,
+                settings.nameServers(),
+                settings.access(),
+                settings.maxFileLightQueues(), runs == null ? 0 : settings.maxRocksDbLightQueues(), hooks,
+                metadata.bookmarks(),
+                scheduler,
+                meters);
         topics = new TopicDirectory(
                 cluster,
                 settings.forTopics(),
@@ -245,28 +252,8 @@ public final class DataServer implements AutoCloseable {
                 meters);
         queues = new QueueDirectory(routes, settings.hasPrivateP2p());
         RecentBursts bursts = new RecentBursts();
-        buckets = new BucketUse(
-                bookmarks,
-                gateways.nodes().self(),
-                routes instanceof RouteCopy runs ? runs : null,
-                formats,
-                scheduler,
-                host::nanos);
-        boundaries = routes instanceof RouteCopy runs
-                ? new Boundaries(
-                        cluster,
-                        bookmarks,
-                        gateways.nodes().self(),
-                        runs,
-                        settings.maxRocksDbLightQueues(),
-                        this::mayAnnounceBoundary,
-                        scheduler)
-                : null;
-        if (boundaries != null) {
-            buckets.shareWith(boundaries);
-            cluster.warnBeforeBoundaries(settings.maxRocksDbLightQueues());
-            cluster.calls().confirmBoundariesWith(boundaries::confirm);
-        }
+boundaries = runs == null ? null : new Boundaries(cluster, bookmarks, gateways.nodes().self(), runs, settings.maxRocksDbLightQueues(), this::mayAnnounceBoundary, scheduler);
+buckets = new BucketUse(bookmarks, gateways.nodes().self(), runs, boundaries, formats, scheduler, host::nanos);
         inspector = new QueueInspector(cluster, buckets, new QueueScanner(cluster, buckets));
         QueuePlacement placement = new QueuePlacement(
                 cluster::lightQueueRoom,
@@ -282,22 +269,13 @@ public final class DataServer implements AutoCloseable {
                 cluster,
                 buckets,
                 bursts,
-                this::startReading,
+                this::startReading, this::whenAtSlave,
                 scheduler,
                 meters);
-        cluster.calls().repairWith(new DisplacedEntries(cluster, parents, subscribedQueues.fillers()));
-        cluster.calls()
-                .routeIf((storedIn, topic) -> parents.mayStore(storedIn, topic.value())
-                        && cluster.openTopics().isOpen(storedIn));
+displaced = new DisplacedEntries(cluster, parents, subscribedQueues.fillers());
         health = new BrokerHealth(cluster, topics, host::nanos, meters);
         cluster.listen(subscribedQueues);
         cluster.listen(health);
-        cluster.saveFirstEntriesIf(formats::hasFirstEntries);
-        cluster.allowLongLogsIf(formats::hasLongLogs);
-        SendSettings sending = settings.forSending();
-        cluster.calls()
-                .sends()
-                .tryBrokersIn(this::trialQueue, sending.sendTimeout().toMillis(), sending.awaitSlave());
         interestedNodes = new InterestedNodes(routes);
         sweep = new MissedMessageSweep(subscribedQueues, cluster, scheduler, meters);
         earlierGateways =
@@ -344,7 +322,6 @@ public final class DataServer implements AutoCloseable {
                 topics,
                 scheduler,
                 meters);
-        subscribedQueues.waitFor(store::whenAtSlave);
         retries = new LmqRetryStore(store, meters);
         orphans = store.orphanedBursts(bookmarks);
         dispatcher = new LightQueueDispatcher(
@@ -372,13 +349,35 @@ public final class DataServer implements AutoCloseable {
         meters.gauge("mqtt_topics_closed_in_use", () -> closedTopicsInUse().size());
     }
 
-    /** Only gateways read this topic, and they skip the messages of a trial. */
+    // The constructor passes the next methods to parts that it creates before the parts which these methods use.
+// No part calls them before start().
+
+private CompletionStage<PullResponse> repair(QueueAddress queue, long offset, PullResponse pulled) {
+return displaced.of(queue, offset, pulled);
+}
+
+private boolean isRouted(String storedIn, TopicName topic) {
+return parents.mayStore(storedIn, topic.value()) && cluster.openTopics().isOpen(storedIn);
+}
+
+private CompletionStage<Void> confirmBoundary(Broker broker) {
+return boundaries == null ? CompletableFuture.completedStage(null) : boundaries.confirm(broker);
+}
+
+private CompletionStage<Void> whenAtSlave(Broker broker, long position, String topic) {
+return store.whenAtSlave(broker, position, topic);
+}
+
+private CompletionStage<Void> startReading(TopicFilter filter) {
+return backend.startReading(filter);
+}
+
+/** Only gateways read this topic, and they skip the messages of a trial. */
     private @Nullable QueueAddress trialQueue(Broker broker) {
         TopicQueues queues = topics.known(settings.notifyRetryTopic());
         return queues == null ? null : queues.usedAt(broker, 0);
     }
 
-    /** A method, since the store is created after the classes that call it. */
     private CompletionStage<Void> storeNotices(String node, String broker, Payload notices) {
         return store.storeNotices(node, broker, notices);
     }
@@ -397,11 +396,6 @@ public final class DataServer implements AutoCloseable {
             QueueName queue, Broker broker, long position, @Nullable Content content, Source source) {
         cluster.onLightQueueUse(queue.value());
         arrivals.onArrival(queue, broker, position, content, source);
-    }
-
-    /** A method, since the reader is created after the classes that call it. */
-    private CompletionStage<Void> startReading(TopicFilter filter) {
-        return backend.startReading(filter);
     }
 
     /** Waits up to {@code patience} for a name server that lists a broker, or throws a FATAL exception. */

@@ -62,11 +62,11 @@ public final class BrokerCalls {
     final QueueRebuildCheck rebuilds;
     private final PulledBlocks blocks;
     private final Map<Broker, QueueEnds> ends = new ConcurrentHashMap<>();
-    private volatile NamespaceOwners owners = new NamespaceOwners(Set.of(), Tenants.none());
+    private volatile NamespaceOwners owners;
 
-    private volatile Repair repair = (queue, offset, pulled) -> CompletableFuture.completedStage(pulled);
+    private volatile Repair repair;
 
-    private volatile BiPredicate<String, TopicName> routed = (parent, topic) -> false;
+    private volatile BiPredicate<String, TopicName> routed;
 
     /** Corrects the answer to a pull from a light queue, before any reader sees it. */
     @FunctionalInterface
@@ -74,32 +74,35 @@ public final class BrokerCalls {
         CompletionStage<PullResponse> of(QueueAddress queue, long offset, PullResponse pulled);
     }
 
-    BrokerCalls(BrokerConnections connections) {
-        this.connections = connections;
+    BrokerCalls(BrokerConnections connections, ClusterHooks hooks) {
+this.connections = connections;
+this.owners = hooks.owners();
+this.repair = hooks.repair();
+this.routed = hooks.isRouted();
         this.blocks = new PulledBlocks(connections.host);
         this.admin = new BrokerAdmin(connections);
         this.slaves = new SlaveProgress(admin);
         this.keys = new KeyIndex(connections, found -> owners.isInHistory(found));
         this.replies = new ReplyCalls(connections);
-        this.sends = new SendCalls(connections);
+        this.sends = new SendCalls(connections, hooks.trials(), hooks.confirmBoundary());
         this.capabilities = new CapabilityPoller(new BrokerFactsCalls(connections.pulls));
         this.markers = new Markers(connections, Markers.QUEUE);
         this.boundaryMarkers = new Markers(connections, Boundary.MARKERS);
         this.rebuilds = new QueueRebuildCheck(markers);
     }
 
-    /** To be called before the first request. */
-    public void useOwners(NamespaceOwners wanted) {
+    /** Replaces {@link ClusterHooks#owners} when the tenants are known. To be called before the first request. */
+public void useOwners(NamespaceOwners wanted) {
         owners = wanted;
     }
 
-    /** To be called before the first request. */
-    public void repairWith(Repair wanted) {
+    /** For plug-ins: replaces {@link ClusterHooks#repair}. To be called before the first request. */
+public void repairWith(Repair wanted) {
         repair = wanted;
     }
 
-    /** To be called before the first request. */
-    public void routeIf(BiPredicate<String, TopicName> test) {
+    /** For plug-ins: replaces {@link ClusterHooks#isRouted}. To be called before the first request. */
+public void routeIf(BiPredicate<String, TopicName> test) {
         routed = test;
     }
 
@@ -125,9 +128,9 @@ public final class BrokerCalls {
         return boundaryMarkers;
     }
 
-    /** To be called before the first request. */
-    public void confirmBoundariesWith(Function<Broker, CompletionStage<Void>> check) {
-        connections.boundaryCheck = check;
+    /** For plug-ins: replaces {@link ClusterHooks#confirmBoundary}. To be called before the first request. */
+public void confirmBoundariesWith(Function<Broker, CompletionStage<Void>> check) {
+        sends.boundaryCheck = check;
     }
 
     /**
@@ -137,7 +140,7 @@ public final class BrokerCalls {
     public <T> CompletionStage<T> withKnownBoundary(Broker broker, CompletionStage<T> answer) {
         return broker.mayGetBoundary()
                 ? answer.thenCompose(
-                        value -> connections.boundaryCheck.apply(broker).thenApply(known -> value))
+                        value -> sends.boundaryCheck.apply(broker).thenApply(known -> value))
                 : answer;
     }
 

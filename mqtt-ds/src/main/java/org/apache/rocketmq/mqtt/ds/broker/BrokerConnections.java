@@ -47,9 +47,6 @@ final class BrokerConnections {
     final UnavailableBrokers unavailable;
     private final Meters.Counter slaveReads;
 
-    /** See {@link BrokerCalls#withKnownBoundary}. */
-    volatile Function<Broker, CompletionStage<Void>> boundaryCheck = broker -> CompletableFuture.completedStage(null);
-
     /** @param askForLogEnd asks a broker for the end of its commit log; never fails */
     BrokerConnections(
             AsyncRemotingClient sends,

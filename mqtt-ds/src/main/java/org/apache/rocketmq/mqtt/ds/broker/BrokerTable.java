@@ -26,10 +26,11 @@ final class BrokerTable {
     private final CommitLogStateStore store;
     private final Map<String, Broker> brokers = new ConcurrentHashMap<>();
 
-    volatile BooleanSupplier hasLongLogs = () -> true;
+    private final BooleanSupplier hasLongLogs;
 
-    BrokerTable(Host host, CommitLogStateStore store) {
-        this.host = host;
+    BrokerTable(Host host, CommitLogStateStore store, BooleanSupplier hasLongLogs) {
+this.hasLongLogs = hasLongLogs;
+this.host = host;
         this.store = store;
     }
 

@@ -64,7 +64,7 @@ public final class Cluster implements AutoCloseable {
     private final AsyncRemotingClient names;
     private final NameServerCalls nameServer;
     private final BrokerCalls calls;
-    private volatile BooleanSupplier savesFirstEntries = () -> false;
+    private volatile BooleanSupplier savesFirstEntries;
     private final UnavailableBrokers unavailable;
     private final CommitLogTracker commitLogs;
     private final CommitLogStateStore store;
@@ -97,8 +97,7 @@ public final class Cluster implements AutoCloseable {
                 Network.system(),
                 nameServers,
                 access,
-                LightQueueBudget.DEFAULT_IN_FILES,
-                bookmarks,
+                LightQueueBudget.DEFAULT_IN_FILES, 0, ClusterHooks.none(), bookmarks,
                 scheduler,
                 meters);
     }
@@ -113,21 +112,22 @@ public final class Cluster implements AutoCloseable {
             Bookmarks bookmarks,
             Scheduler scheduler,
             Meters meters) {
-        this(Host.system(), Network.system(), nameServers, access, maxFileLightQueues, bookmarks, scheduler, meters);
+        this(Host.system(), Network.system(), nameServers, access, maxFileLightQueues, 0, ClusterHooks.none(), bookmarks, scheduler, meters);
     }
 
-    /** @param bookmarks stores the state of the commit logs, the created topics and light queues, for all nodes */
+    /**
+     * @param maxRocksDbLightQueues the setting from which brokers with RocksDB get a boundary; 0: none
+     * @param bookmarks stores the state of the commit logs, the created topics and light queues, for all nodes
+     */
     public Cluster(
             Host host,
-            Network network,
-            List<String> nameServers,
-            ClusterAccess access,
-            int maxFileLightQueues,
+            Network network, List<String> nameServers, ClusterAccess access, int maxFileLightQueues, int maxRocksDbLightQueues, ClusterHooks hooks,
             Bookmarks bookmarks,
             Scheduler scheduler,
             Meters meters) {
         this.nameServers = List.copyOf(nameServers);
         this.scheduler = scheduler;
+this.savesFirstEntries = hooks.savesFirstEntries();
         RequestCounters requests = new RequestCounters(meters);
         sends = new AsyncRemotingClient(
                 host,
@@ -143,10 +143,11 @@ public final class Cluster implements AutoCloseable {
         names = new AsyncRemotingClient(host, network, nameServers, access.credentials(), address -> {});
         nameServer = new NameServerCalls(names);
         unavailable = new UnavailableBrokers(scheduler, this::probe, meters);
-        calls = new BrokerCalls(new BrokerConnections(sends, pulls, this::ask, unavailable, meters));
-        unavailable.onReturn(calls.sharedPulls::failOutdated);
+        calls = new BrokerCalls(new BrokerConnections(sends, pulls, this::ask, unavailable, meters), hooks);
+        unavailable.tryWith(calls.sends()::trial);
+unavailable.onReturn(calls.sharedPulls::failOutdated);
         store = new CommitLogStateStore(bookmarks);
-        brokers = new BrokerTable(host, store);
+        brokers = new BrokerTable(host, store, hooks.hasLongLogs());
         missing = new MissingBrokers(bookmarks, brokers);
         choice = new ClusterChoice(access.cluster());
         routes = new TopicRoutes(nameServer, brokers, choice, calls);
@@ -157,7 +158,7 @@ public final class Cluster implements AutoCloseable {
                 brokers,
                 new BrokerFactsCalls(pulls),
                 new LightQueueCensus(bookmarks),
-                maxFileLightQueues,
+                maxFileLightQueues, maxRocksDbLightQueues,
                 scheduler,
                 meters);
         meters.gauge("mqtt_brokers_left_out", () -> away().size());
@@ -307,7 +308,7 @@ public final class Cluster implements AutoCloseable {
         return budgets.wideBucketsDue(broker, mostNames);
     }
 
-    /** @param mostNames the setting from which brokers with RocksDB get a boundary; 0: none */
+    /** For plug-ins: replaces {@code maxRocksDbLightQueues} of the constructor. */
     public void warnBeforeBoundaries(int mostNames) {
         budgets.mostNames = mostNames;
     }
@@ -380,14 +381,9 @@ public final class Cluster implements AutoCloseable {
                 .thenApply(done -> answering);
     }
 
-    /** To be called before the start. */
-    public void saveFirstEntriesIf(BooleanSupplier isAllowed) {
+    /** For plug-ins: replaces {@link ClusterHooks#savesFirstEntries}. */
+ public void saveFirstEntriesIf(BooleanSupplier isAllowed) {
         savesFirstEntries = isAllowed;
-    }
-
-    /** To be called before the start: see {@link Broker#hasLogPositions}. */
-    public void allowLongLogsIf(BooleanSupplier isAllowed) {
-        brokers.hasLongLogs = isAllowed;
     }
 
     /** Whether the checkpoints of its readers name the first entry of each consume queue. */

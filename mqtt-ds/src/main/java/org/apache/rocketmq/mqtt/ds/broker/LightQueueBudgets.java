@@ -66,8 +66,7 @@ final class LightQueueBudgets {
             BrokerTable brokers,
             BrokerFactsCalls calls,
             LightQueueCensus census,
-            int maxInFiles,
-            Scheduler scheduler,
+            int maxInFiles, int mostNames, Scheduler scheduler,
             Meters meters) {
         this.brokers = brokers;
         this.calls = calls;
@@ -75,6 +74,7 @@ final class LightQueueBudgets {
         this.grewAtNanos = host.nanos() - SETTLED_NANOS;
         this.census = census;
         this.maxInFiles = maxInFiles;
+this.mostNames = mostNames;
         this.scheduler = scheduler;
         meters.gauge("mqtt_light_queues_used", () -> {
             Broker broker = tightest();

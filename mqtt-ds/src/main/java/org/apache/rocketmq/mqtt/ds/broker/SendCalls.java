@@ -51,31 +51,31 @@ public final class SendCalls {
             new MapMaker().weakValues().makeMap();
     private final LogThrottle rightTrials;
     private volatile @Nullable Function<Broker, NewLightQueues> newQueuesOf;
-    private volatile Function<Broker, CompletionStage<Boolean>> trials =
-            broker -> CompletableFuture.completedStage(true);
+    private volatile TrialSends trials;
+    /** See {@link ClusterHooks#confirmBoundary}. */
+    volatile Function<Broker, CompletionStage<Void>> boundaryCheck;
 
     /** @param properties include UNIQ_KEY */
     public record Content(Map<String, String> properties, Payload body) {}
 
-    SendCalls(BrokerConnections connections) {
+    SendCalls(BrokerConnections connections, TrialSends trials, Function<Broker, CompletionStage<Void>> boundaryCheck) {
+this.trials = trials;
+this.boundaryCheck = boundaryCheck;
         this.connections = connections;
         this.tallies = new Tallies(connections.host, connections.sends::loopOfCaller);
         this.rightTrials = LogThrottle.everyTenSeconds(connections.host::nanos);
         this.monitor = new SendMonitor(connections.unavailable);
+if (trials.needsSlave()) {
+monitor.requireSlave();
+}
     }
 
-    /**
-     * From now on, a broker that could not store gets messages again only when it has stored one byte for a trial.
-     *
-     * @param queues a queue of a broker that no client or service reads; null if it has none
-     * @param needsSlave whether a message counts as stored only if a slave has confirmed it
-     */
+    /** For plug-ins: replaces {@link ClusterHooks#trials}. */
     public void tryBrokersIn(Function<Broker, @Nullable QueueAddress> queues, long timeoutMillis, boolean needsSlave) {
         if (needsSlave) {
             monitor.requireSlave();
         }
-        trials = broker -> trial(queues.apply(broker), timeoutMillis);
-        connections.unavailable.tryWith(trials);
+        trials = new TrialSends(queues, timeoutMillis, needsSlave);
     }
 
     /** The thread that sends for all threads without a connection of their own, and gets the answers. */
@@ -85,7 +85,7 @@ public final class SendCalls {
 
     /** Leaves a broker out if access control forbids even a trial, and so not only one topic. Never fails. */
     public CompletionStage<Void> tryRight(Broker broker) {
-        return trials.apply(broker).handle((isStored, fault) -> null); // the broker is left out after a failure, too
+        return trial(broker).handle((isStored, fault) -> null); // the broker is left out after a failure, too
     }
 
     /** From now on, the first message of a light queue in a file counts as stored only when that queue exists. */
@@ -100,12 +100,15 @@ public final class SendCalls {
         return own;
     }
 
-    private CompletionStage<Boolean> trial(@Nullable QueueAddress queue, long timeoutMillis) {
+    /** Whether a broker stores a {@linkplain TrialSends trial message}. */
+CompletionStage<Boolean> trial(Broker broker) {
+TrialSends wanted = trials;
+QueueAddress queue = wanted.queues().apply(broker);
         if (queue == null) {
             return CompletableFuture.completedStage(true);
         }
         Map<String, String> properties = RequestHeaders.trialProperties(connections.keys.next());
-        return sendOne(queue, properties, TRIAL_BODY, timeoutMillis).thenApply(response -> {
+        return sendOne(queue, properties, TRIAL_BODY, wanted.timeoutMillis()).thenApply(response -> {
             if (response.result() == SendResult.NOT_PERMITTED) {
                 connections.unavailable.leaveOut(queue.broker(), Failure.denied(response.detail()), response.detail());
                 return false;
@@ -160,7 +163,7 @@ public final class SendCalls {
 
     /** The send of a gateway without a lease can arrive behind a boundary of which it has not known. */
     private CompletionStage<Boolean> counts(Broker broker, String lightQueues, long position) {
-        return connections.boundaryCheck.apply(broker).handle((known, fault) -> {
+        return boundaryCheck.apply(broker).handle((known, fault) -> {
             Boundary boundary = broker.boundary();
             return boundary == null
                     ? fault == null

@@ -57,7 +57,7 @@ public final class BucketUse implements AutoCloseable {
     private volatile boolean hasBegun;
     private volatile boolean mayWrite;
     private volatile @Nullable RepeatingTask polling;
-    private volatile @Nullable Follower follower;
+    private final @Nullable Follower follower;
     private volatile boolean closed;
 
     /** Another agreement between gateways. Its bookmarks have the same prefix, so one poll loads both. */
@@ -76,27 +76,21 @@ public final class BucketUse implements AutoCloseable {
     public BucketUse(
             Bookmarks bookmarks,
             String node,
-            @Nullable RouteCopy runs,
-            Formats formats,
+            @Nullable RouteCopy runs, @Nullable Follower follower, Formats formats,
             Scheduler scheduler,
             LongSupplier nanoClock) {
         this.bookmarks = bookmarks;
-        this.formats = formats;
+        this.follower = follower;
+this.formats = formats;
         this.readers = runs == null ? null : new BucketReaders(bookmarks, BOOKMARK, node, runs);
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
         this.unusedUntilNanos = nanoClock.getAsLong();
     }
 
-    /** To be called before {@link #start}. */
-    public void shareWith(Follower other) {
-        follower = other;
-    }
-
     void onAsked(String queue) {
-        Follower other = follower;
-        if (other != null) {
-            other.onAsked(queue);
+        if (follower != null) {
+            follower.onAsked(queue);
         }
     }
 
@@ -129,8 +123,7 @@ public final class BucketUse implements AutoCloseable {
 
     /** Asks the metadata. */
     public void poll() {
-        Follower other = follower;
-        if (closed || (mayWrite && (other == null || !other.needsPolls())) || isAsking.getAndSet(true)) {
+        if (closed || (mayWrite && (follower == null || !follower.needsPolls())) || isAsking.getAndSet(true)) {
             return;
         }
         if (!mayWrite && isNeeded.getAsBoolean()) {
@@ -140,7 +133,7 @@ public final class BucketUse implements AutoCloseable {
         boolean needsTime = readers == null || !formats.hasAgreements();
         CompletionStage<Map<String, Long>> loading = Stages.invoke(() -> bookmarks.load(BOOKMARK));
         CompletionStage<Boolean> followed =
-                other == null ? CompletableFuture.completedStage(false) : other.follow(loading);
+                follower == null ? CompletableFuture.completedStage(false) : follower.follow(loading);
         loading.thenCompose(loaded ->
                         loaded.containsKey(BOOKMARK) ? onUsed(loaded, needsTime) : onUnused(loaded, needsTime, asked))
                 .thenCombine(followed, (done, isUrgent) -> isUrgent)

@@ -92,7 +92,7 @@ public final class SubscribedQueues
     private final Map<Source, Meters.Counter> arrivals = new EnumMap<>(Source.class);
     private final LongAdder fromOthers = new LongAdder();
     private volatile List<StartPoint> cuts = List.of();
-    private volatile QueueReader.Replication replication = QueueReader.Replication.NOT_AWAITED;
+    private final QueueReader.Replication replication;
 
     /**
      * @param node the name of this gateway
@@ -106,8 +106,7 @@ public final class SubscribedQueues
             Cluster cluster,
             BucketUse buckets,
             RecentBursts bursts,
-            Function<TopicFilter, CompletionStage<Void>> readBackendTopics,
-            Scheduler scheduler,
+            Function<TopicFilter, CompletionStage<Void>> readBackendTopics, QueueReader.Replication replication, Scheduler scheduler,
             Meters meters) {
         this.earlyArrivals = new RecentArrivals(EARLY_QUEUES, cluster.host()::nanos);
         this.endRequests = new Allowance(
@@ -122,7 +121,8 @@ public final class SubscribedQueues
                 cluster.host(),
                 found -> found.map(each -> each.message().weight()).orElse(0));
         this.readBackendTopics = readBackendTopics;
-        this.buckets = buckets;
+        this.replication = replication;
+this.buckets = buckets;
         this.bucketIndex = new BucketIndex(cluster.calls());
         LmqMeters lmqMeters = new LmqMeters(meters);
         this.fillers = new OffsetFillers(
@@ -327,11 +327,6 @@ public final class SubscribedQueues
             joined.checks.add(1, now);
         }
         return joined;
-    }
-
-    /** To be called before the first subscription. */
-    public void waitFor(QueueReader.Replication wanted) {
-        replication = wanted;
     }
 
     public OffsetFillers fillers() {

@@ -100,7 +100,7 @@ public final class Brokers {
                 NOT_CONNECTED,
                 broker -> CompletableFuture.completedStage(null),
                 unavailable(),
-                new CountingMeters()));
+                new CountingMeters()), ClusterHooks.none());
     }
 
     static UnavailableBrokers unavailable() {
@@ -118,7 +118,7 @@ public final class Brokers {
                 TestSettings.OPEN.credentials(),
                 address -> {});
         private final BrokerCalls calls = new BrokerCalls(new BrokerConnections(
-                client, client, broker -> CompletableFuture.completedStage(null), unavailable(), new CountingMeters()));
+                client, client, broker -> CompletableFuture.completedStage(null), unavailable(), new CountingMeters()), ClusterHooks.none());
 
         public long of(String address) {
             return Long.parseLong(calls.admin()

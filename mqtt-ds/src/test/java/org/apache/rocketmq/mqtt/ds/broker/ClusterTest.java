@@ -169,6 +169,7 @@ final class ClusterTest {
                 List.of(names.address()),
                 TestSettings.OPEN,
                 LightQueueBudget.DEFAULT_IN_FILES,
+0, ClusterHooks.none(),
                 metadata,
                 scheduler,
                 new CountingMeters())) {
@@ -223,6 +224,7 @@ final class ClusterTest {
                 List.of(names.address()),
                 TestSettings.OPEN,
                 LightQueueBudget.DEFAULT_IN_FILES,
+0, ClusterHooks.none(),
                 metadata,
                 scheduler,
                 new CountingMeters())) {

@@ -55,7 +55,7 @@ final class LightQueueCallsTest {
             client,
             broker -> CompletableFuture.completedStage(null),
             Brokers.unavailable(),
-            new CountingMeters()));
+            new CountingMeters()), ClusterHooks.none());
     private final AtomicLong nanos = new AtomicLong();
     private final Broker broker = new Broker(Host.system(), "broker-a", master.address(), null);
 
@@ -220,7 +220,7 @@ final class LightQueueCallsTest {
         BucketUse buckets = new BucketUse(
                 new InMemoryMetadata(new InMemoryRoutes()),
                 "n",
-                null,
+                null, null,
                 new PresentFormats(),
                 new DelayedTasks(),
                 nanos::get);

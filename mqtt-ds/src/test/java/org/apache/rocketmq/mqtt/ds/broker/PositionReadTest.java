@@ -40,7 +40,7 @@ final class PositionReadTest {
             client,
             broker -> CompletableFuture.completedStage(null),
             Brokers.unavailable(),
-            new CountingMeters()));
+            new CountingMeters()), ClusterHooks.none());
     private final Broker broker = new Broker(Host.system(), "broker-a", master.address(), null);
     private final List<String> named = new CopyOnWriteArrayList<>();
     private volatile boolean needsTopic = true;

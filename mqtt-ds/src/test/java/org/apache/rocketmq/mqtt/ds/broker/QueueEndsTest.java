@@ -41,7 +41,7 @@ final class QueueEndsTest {
             client,
             broker -> CompletableFuture.completedStage(null),
             Brokers.unavailable(),
-            new CountingMeters()));
+            new CountingMeters()), ClusterHooks.none());
     private final Broker broker = new Broker(Host.system(), "broker-a", master.address(), null);
 
     @BeforeEach

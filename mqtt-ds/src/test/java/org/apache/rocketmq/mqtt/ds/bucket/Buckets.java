@@ -22,7 +22,7 @@ public final class Buckets {
         BucketUse use = new BucketUse(
                 new InMemoryMetadata(new InMemoryRoutes()),
                 "n",
-                null,
+                null, null,
                 new PresentFormats(),
                 new DelayedTasks(),
                 () -> 0);

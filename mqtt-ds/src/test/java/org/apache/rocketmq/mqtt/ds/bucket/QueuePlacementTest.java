@@ -184,7 +184,7 @@ final class QueuePlacementTest {
         BucketUse use = new BucketUse(
                 metadata,
                 "n",
-                null,
+                null, null,
                 new PresentFormats() {
                     @Override
                     public boolean hasBuckets() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
+import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -51,9 +52,9 @@ final class RecipientsTest {
             true,
             new ReadSettings("dispatch", "notices", Duration.ofSeconds(1), 1 << 20),
             cluster,
-            new BucketUse(metadata, "own", null, new PresentFormats(), scheduler, () -> 0),
+            new BucketUse(metadata, "own", null, null, new PresentFormats(), scheduler, () -> 0),
             new RecentBursts(),
-            filter -> CompletableFuture.completedStage(null),
+            filter -> CompletableFuture.completedStage(null), QueueReader.Replication.NOT_AWAITED,
             scheduler,
             meters);
     private final InMemoryCluster gateways = new InMemoryCluster();

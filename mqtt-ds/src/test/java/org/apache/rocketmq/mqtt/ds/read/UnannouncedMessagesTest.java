@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
+import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -41,7 +42,7 @@ final class UnannouncedMessagesTest {
     private final ScriptedServer server = new ScriptedServer();
     private final Cluster cluster =
             new Cluster(List.of(server.address()), TestSettings.OPEN, metadata, scheduler, meters);
-    private final BucketUse buckets = new BucketUse(metadata, "n", null, new PresentFormats(), scheduler, () -> 0);
+    private final BucketUse buckets = new BucketUse(metadata, "n", null, null, new PresentFormats(), scheduler, () -> 0);
     private final SubscribedQueues queues = new SubscribedQueues(
             "n",
             true,
@@ -49,7 +50,7 @@ final class UnannouncedMessagesTest {
             cluster,
             buckets,
             new RecentBursts(),
-            filter -> CompletableFuture.completedStage(null),
+            filter -> CompletableFuture.completedStage(null), QueueReader.Replication.NOT_AWAITED,
             scheduler,
             meters);
 
