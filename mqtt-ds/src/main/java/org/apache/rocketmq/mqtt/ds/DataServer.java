@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
-import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
-import org.apache.rocketmq.mqtt.ds.broker.TrialSends;
-import org.apache.rocketmq.mqtt.ds.broker.ClusterHooks;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -64,9 +61,12 @@ import org.apache.rocketmq.mqtt.ds.backend.RouteRequestHandler;
 import org.apache.rocketmq.mqtt.ds.backend.TopicFollower;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.ClusterHooks;
 import org.apache.rocketmq.mqtt.ds.broker.MasterProbe;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.broker.TrialSends;
 import org.apache.rocketmq.mqtt.ds.bucket.Boundaries;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.QueuePlacement;
@@ -134,7 +134,7 @@ public final class DataServer implements AutoCloseable {
     private final BackendReader backend;
     private final SubscribedQueues subscribedQueues;
     private final DisplacedEntries displaced;
-private final LmqMessageStore store;
+    private final LmqMessageStore store;
     private final LayoutAgreement layout;
     private final LmqRetryStore retries;
     private final OrphanedBursts orphans;
@@ -231,16 +231,24 @@ private final LmqMessageStore store;
         parents = new ParentTopics(settings.defaultParentTopic(), reserved, closed);
         Set<String> own = new HashSet<>(reserved);
         own.add(settings.defaultParentTopic());
-SendSettings sending = settings.forSending();
-RouteCopy runs = routes instanceof RouteCopy copy ? copy : null;
-ClusterHooks hooks = new ClusterHooks(new NamespaceOwners(own, Tenants.none()), this::repair, this::isRouted, this::confirmBoundary,
-new TrialSends(this::trialQueue, sending.sendTimeout().toMillis(), sending.awaitSlave()), formats::hasFirstEntries, formats::hasLongLogs);
+        SendSettings sending = settings.forSending();
+        RouteCopy runs = routes instanceof RouteCopy copy ? copy : null;
+        ClusterHooks hooks = new ClusterHooks(
+                new NamespaceOwners(own, Tenants.none()),
+                this::repair,
+                this::isRouted,
+                this::confirmBoundary,
+                new TrialSends(this::trialQueue, sending.sendTimeout().toMillis(), sending.awaitSlave()),
+                formats::hasFirstEntries,
+                formats::hasLongLogs);
         cluster = new Cluster(
                 host,
                 network,
                 settings.nameServers(),
                 settings.access(),
-                settings.maxFileLightQueues(), runs == null ? 0 : settings.maxRocksDbLightQueues(), hooks,
+                settings.maxFileLightQueues(),
+                runs == null ? 0 : settings.maxRocksDbLightQueues(),
+                hooks,
                 metadata.bookmarks(),
                 scheduler,
                 meters);
@@ -252,8 +260,17 @@ new TrialSends(this::trialQueue, sending.sendTimeout().toMillis(), sending.await
                 meters);
         queues = new QueueDirectory(routes, settings.hasPrivateP2p());
         RecentBursts bursts = new RecentBursts();
-boundaries = runs == null ? null : new Boundaries(cluster, bookmarks, gateways.nodes().self(), runs, settings.maxRocksDbLightQueues(), this::mayAnnounceBoundary, scheduler);
-buckets = new BucketUse(bookmarks, gateways.nodes().self(), runs, boundaries, formats, scheduler, host::nanos);
+        boundaries = runs == null
+                ? null
+                : new Boundaries(
+                        cluster,
+                        bookmarks,
+                        gateways.nodes().self(),
+                        runs,
+                        settings.maxRocksDbLightQueues(),
+                        this::mayAnnounceBoundary,
+                        scheduler);
+        buckets = new BucketUse(bookmarks, gateways.nodes().self(), runs, boundaries, formats, scheduler, host::nanos);
         inspector = new QueueInspector(cluster, buckets, new QueueScanner(cluster, buckets));
         QueuePlacement placement = new QueuePlacement(
                 cluster::lightQueueRoom,
@@ -269,10 +286,11 @@ buckets = new BucketUse(bookmarks, gateways.nodes().self(), runs, boundaries, fo
                 cluster,
                 buckets,
                 bursts,
-                this::startReading, this::whenAtSlave,
+                this::startReading,
+                this::whenAtSlave,
                 scheduler,
                 meters);
-displaced = new DisplacedEntries(cluster, parents, subscribedQueues.fillers());
+        displaced = new DisplacedEntries(cluster, parents, subscribedQueues.fillers());
         health = new BrokerHealth(cluster, topics, host::nanos, meters);
         cluster.listen(subscribedQueues);
         cluster.listen(health);
@@ -350,29 +368,29 @@ displaced = new DisplacedEntries(cluster, parents, subscribedQueues.fillers());
     }
 
     // The constructor passes the next methods to parts that it creates before the parts which these methods use.
-// No part calls them before start().
+    // No part calls them before start().
 
-private CompletionStage<PullResponse> repair(QueueAddress queue, long offset, PullResponse pulled) {
-return displaced.of(queue, offset, pulled);
-}
+    private CompletionStage<PullResponse> repair(QueueAddress queue, long offset, PullResponse pulled) {
+        return displaced.of(queue, offset, pulled);
+    }
 
-private boolean isRouted(String storedIn, TopicName topic) {
-return parents.mayStore(storedIn, topic.value()) && cluster.openTopics().isOpen(storedIn);
-}
+    private boolean isRouted(String storedIn, TopicName topic) {
+        return parents.mayStore(storedIn, topic.value()) && cluster.openTopics().isOpen(storedIn);
+    }
 
-private CompletionStage<Void> confirmBoundary(Broker broker) {
-return boundaries == null ? CompletableFuture.completedStage(null) : boundaries.confirm(broker);
-}
+    private CompletionStage<Void> confirmBoundary(Broker broker) {
+        return boundaries == null ? CompletableFuture.completedStage(null) : boundaries.confirm(broker);
+    }
 
-private CompletionStage<Void> whenAtSlave(Broker broker, long position, String topic) {
-return store.whenAtSlave(broker, position, topic);
-}
+    private CompletionStage<Void> whenAtSlave(Broker broker, long position, String topic) {
+        return store.whenAtSlave(broker, position, topic);
+    }
 
-private CompletionStage<Void> startReading(TopicFilter filter) {
-return backend.startReading(filter);
-}
+    private CompletionStage<Void> startReading(TopicFilter filter) {
+        return backend.startReading(filter);
+    }
 
-/** Only gateways read this topic, and they skip the messages of a trial. */
+    /** Only gateways read this topic, and they skip the messages of a trial. */
     private @Nullable QueueAddress trialQueue(Broker broker) {
         TopicQueues queues = topics.known(settings.notifyRetryTopic());
         return queues == null ? null : queues.usedAt(broker, 0);

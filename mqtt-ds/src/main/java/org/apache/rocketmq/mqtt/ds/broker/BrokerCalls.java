@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,7 +16,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -75,10 +73,10 @@ public final class BrokerCalls {
     }
 
     BrokerCalls(BrokerConnections connections, ClusterHooks hooks) {
-this.connections = connections;
-this.owners = hooks.owners();
-this.repair = hooks.repair();
-this.routed = hooks.isRouted();
+        this.connections = connections;
+        this.owners = hooks.owners();
+        this.repair = hooks.repair();
+        this.routed = hooks.isRouted();
         this.blocks = new PulledBlocks(connections.host);
         this.admin = new BrokerAdmin(connections);
         this.slaves = new SlaveProgress(admin);
@@ -92,17 +90,17 @@ this.routed = hooks.isRouted();
     }
 
     /** Replaces {@link ClusterHooks#owners} when the tenants are known. To be called before the first request. */
-public void useOwners(NamespaceOwners wanted) {
+    public void useOwners(NamespaceOwners wanted) {
         owners = wanted;
     }
 
     /** For plug-ins: replaces {@link ClusterHooks#repair}. To be called before the first request. */
-public void repairWith(Repair wanted) {
+    public void repairWith(Repair wanted) {
         repair = wanted;
     }
 
     /** For plug-ins: replaces {@link ClusterHooks#isRouted}. To be called before the first request. */
-public void routeIf(BiPredicate<String, TopicName> test) {
+    public void routeIf(BiPredicate<String, TopicName> test) {
         routed = test;
     }
 
@@ -129,7 +127,7 @@ public void routeIf(BiPredicate<String, TopicName> test) {
     }
 
     /** For plug-ins: replaces {@link ClusterHooks#confirmBoundary}. To be called before the first request. */
-public void confirmBoundariesWith(Function<Broker, CompletionStage<Void>> check) {
+    public void confirmBoundariesWith(Function<Broker, CompletionStage<Void>> check) {
         sends.boundaryCheck = check;
     }
 
@@ -139,8 +137,7 @@ public void confirmBoundariesWith(Function<Broker, CompletionStage<Void>> check)
      */
     public <T> CompletionStage<T> withKnownBoundary(Broker broker, CompletionStage<T> answer) {
         return broker.mayGetBoundary()
-                ? answer.thenCompose(
-                        value -> sends.boundaryCheck.apply(broker).thenApply(known -> value))
+                ? answer.thenCompose(value -> sends.boundaryCheck.apply(broker).thenApply(known -> value))
                 : answer;
     }
 

@@ -29,8 +29,8 @@ final class BrokerTable {
     private final BooleanSupplier hasLongLogs;
 
     BrokerTable(Host host, CommitLogStateStore store, BooleanSupplier hasLongLogs) {
-this.hasLongLogs = hasLongLogs;
-this.host = host;
+        this.hasLongLogs = hasLongLogs;
+        this.host = host;
         this.store = store;
     }
 

@@ -97,7 +97,10 @@ public final class Cluster implements AutoCloseable {
                 Network.system(),
                 nameServers,
                 access,
-                LightQueueBudget.DEFAULT_IN_FILES, 0, ClusterHooks.none(), bookmarks,
+                LightQueueBudget.DEFAULT_IN_FILES,
+                0,
+                ClusterHooks.none(),
+                bookmarks,
                 scheduler,
                 meters);
     }
@@ -112,7 +115,17 @@ public final class Cluster implements AutoCloseable {
             Bookmarks bookmarks,
             Scheduler scheduler,
             Meters meters) {
-        this(Host.system(), Network.system(), nameServers, access, maxFileLightQueues, 0, ClusterHooks.none(), bookmarks, scheduler, meters);
+        this(
+                Host.system(),
+                Network.system(),
+                nameServers,
+                access,
+                maxFileLightQueues,
+                0,
+                ClusterHooks.none(),
+                bookmarks,
+                scheduler,
+                meters);
     }
 
     /**
@@ -121,13 +134,18 @@ public final class Cluster implements AutoCloseable {
      */
     public Cluster(
             Host host,
-            Network network, List<String> nameServers, ClusterAccess access, int maxFileLightQueues, int maxRocksDbLightQueues, ClusterHooks hooks,
+            Network network,
+            List<String> nameServers,
+            ClusterAccess access,
+            int maxFileLightQueues,
+            int maxRocksDbLightQueues,
+            ClusterHooks hooks,
             Bookmarks bookmarks,
             Scheduler scheduler,
             Meters meters) {
         this.nameServers = List.copyOf(nameServers);
         this.scheduler = scheduler;
-this.savesFirstEntries = hooks.savesFirstEntries();
+        this.savesFirstEntries = hooks.savesFirstEntries();
         RequestCounters requests = new RequestCounters(meters);
         sends = new AsyncRemotingClient(
                 host,
@@ -145,7 +163,7 @@ this.savesFirstEntries = hooks.savesFirstEntries();
         unavailable = new UnavailableBrokers(scheduler, this::probe, meters);
         calls = new BrokerCalls(new BrokerConnections(sends, pulls, this::ask, unavailable, meters), hooks);
         unavailable.tryWith(calls.sends()::trial);
-unavailable.onReturn(calls.sharedPulls::failOutdated);
+        unavailable.onReturn(calls.sharedPulls::failOutdated);
         store = new CommitLogStateStore(bookmarks);
         brokers = new BrokerTable(host, store, hooks.hasLongLogs());
         missing = new MissingBrokers(bookmarks, brokers);
@@ -158,7 +176,8 @@ unavailable.onReturn(calls.sharedPulls::failOutdated);
                 brokers,
                 new BrokerFactsCalls(pulls),
                 new LightQueueCensus(bookmarks),
-                maxFileLightQueues, maxRocksDbLightQueues,
+                maxFileLightQueues,
+                maxRocksDbLightQueues,
                 scheduler,
                 meters);
         meters.gauge("mqtt_brokers_left_out", () -> away().size());
@@ -382,7 +401,7 @@ unavailable.onReturn(calls.sharedPulls::failOutdated);
     }
 
     /** For plug-ins: replaces {@link ClusterHooks#savesFirstEntries}. */
- public void saveFirstEntriesIf(BooleanSupplier isAllowed) {
+    public void saveFirstEntriesIf(BooleanSupplier isAllowed) {
         savesFirstEntries = isAllowed;
     }
 

@@ -66,7 +66,9 @@ final class LightQueueBudgets {
             BrokerTable brokers,
             BrokerFactsCalls calls,
             LightQueueCensus census,
-            int maxInFiles, int mostNames, Scheduler scheduler,
+            int maxInFiles,
+            int mostNames,
+            Scheduler scheduler,
             Meters meters) {
         this.brokers = brokers;
         this.calls = calls;
@@ -74,7 +76,7 @@ final class LightQueueBudgets {
         this.grewAtNanos = host.nanos() - SETTLED_NANOS;
         this.census = census;
         this.maxInFiles = maxInFiles;
-this.mostNames = mostNames;
+        this.mostNames = mostNames;
         this.scheduler = scheduler;
         meters.gauge("mqtt_light_queues_used", () -> {
             Broker broker = tightest();

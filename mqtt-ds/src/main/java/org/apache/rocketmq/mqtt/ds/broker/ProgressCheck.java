@@ -130,7 +130,7 @@ final class ProgressCheck {
                 : withMessageAt(
                         next,
                         message -> CompletableFuture.completedStage(
-                                MessageCodec.uniqueKey(message) == null || isStalledAt(next) ? UNKNOWN : next));
+                                MessageCodec.uniqueKey(message) == null || watchForStallAt(next) ? UNKNOWN : next));
     }
 
     private CompletionStage<Long> withMessageAt(long offset, Function<MessageExt, CompletionStage<Long>> use) {
@@ -146,7 +146,7 @@ final class ProgressCheck {
                 .thenCompose(message -> message.map(use).orElseGet(() -> CompletableFuture.completedStage(UNKNOWN)));
     }
 
-    private boolean isStalledAt(long offset) {
+    private boolean watchForStallAt(long offset) {
         long now = broker.host().nanos();
         if (stall == null || stall.offset() != offset) {
             stall = new Stall(offset, now);

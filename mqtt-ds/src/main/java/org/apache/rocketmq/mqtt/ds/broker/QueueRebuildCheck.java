@@ -33,17 +33,17 @@ final class QueueRebuildCheck {
     private static final int MOST_REFUSALS = 16;
 
     private final Markers markers;
-    private final Map<Broker, Run> runs = new ConcurrentHashMap<>();
+    private final Map<Broker, MasterProcess> processes = new ConcurrentHashMap<>();
 
     /** One process of a master. */
-    private static final class Run {
+    private static final class MasterProcess {
         final long bootMillis;
         volatile boolean isComplete;
         volatile long firstMarker = -1; // in the commit log
         volatile long readFrom;
         final AtomicInteger refusals = new AtomicInteger();
 
-        Run(long bootMillis) {
+        MasterProcess(long bootMillis) {
             this.bootMillis = bootMillis;
         }
     }
@@ -54,19 +54,20 @@ final class QueueRebuildCheck {
 
     /** Fails with RETRY while the queues may be incomplete. Asks nothing if they were complete since this start. */
     CompletionStage<Void> require(Broker broker, long bootMillis) {
-        Run run = runs.compute(
-                broker, (same, last) -> last != null && last.bootMillis == bootMillis ? last : new Run(bootMillis));
-        if (run.isComplete || !broker.hasQueuesInRocksDb) {
+        MasterProcess process = processes.compute(
+                broker,
+                (same, last) -> last != null && last.bootMillis == bootMillis ? last : new MasterProcess(bootMillis));
+        if (process.isComplete || !broker.hasQueuesInRocksDb) {
             broker.rebuildsQueues = false;
             return CompletableFuture.completedStage(null);
         }
-        return storeMarker(broker, run).thenAccept(isComplete -> {
+        return storeMarker(broker, process).thenAccept(isComplete -> {
             if (!isComplete && !broker.rebuildsQueues) {
                 LOG.warn("broker={} may still rebuild its queues after its start: its messages wait", broker);
             } else if (isComplete && broker.rebuildsQueues) {
                 LOG.info("broker={} is used again after its start", broker);
             }
-            run.isComplete = isComplete;
+            process.isComplete = isComplete;
             broker.rebuildsQueues = !isComplete;
             if (!isComplete) {
                 throw new GatewayException(Category.RETRY, broker + " rebuilds its queues");
@@ -75,38 +76,38 @@ final class QueueRebuildCheck {
     }
 
     /** Each check stores another one: RocketMQ can replace a marker by an older one that it indexes with it. */
-    private CompletionStage<Boolean> storeMarker(Broker broker, Run run) {
+    private CompletionStage<Boolean> storeMarker(Broker broker, MasterProcess process) {
         return markers.store(broker.address()).thenCompose(response -> {
             if (!Markers.isStored(response)) {
-                return CompletableFuture.completedStage(givesUp(broker, run, response));
+                return CompletableFuture.completedStage(givesUp(broker, process, response));
             }
             long offset = Markers.queueOffsetOf(response);
-            if (run.firstMarker < 0) {
-                run.firstMarker = Markers.commitLogOffsetOf(response);
-                run.readFrom = offset;
+            if (process.firstMarker < 0) {
+                process.firstMarker = Markers.commitLogOffsetOf(response);
+                process.readFrom = offset;
             }
-            return readMarkers(broker, run, offset);
+            return readMarkers(broker, process, offset);
         });
     }
 
-    private CompletionStage<Boolean> readMarkers(Broker broker, Run run, long latestOffset) {
-        return markers.await(broker.address(), run.readFrom, MOST_READ, HOLD_MILLIS)
+    private CompletionStage<Boolean> readMarkers(Broker broker, MasterProcess process, long latestOffset) {
+        return markers.await(broker.address(), process.readFrom, MOST_READ, HOLD_MILLIS)
                 .thenApply(response -> switch (response.getCode()) {
                     case ResponseCode.SUCCESS -> {
                         List<MessageExt> read = EncodedMessages.in(response.getBody());
-                        run.readFrom = Math.min(run.readFrom + read.size(), latestOffset + 1);
-                        yield read.stream().anyMatch(marker -> marker.getCommitLogOffset() >= run.firstMarker);
+                        process.readFrom = Math.min(process.readFrom + read.size(), latestOffset + 1);
+                        yield read.stream().anyMatch(marker -> marker.getCommitLogOffset() >= process.firstMarker);
                     }
                     case ResponseCode.PULL_NOT_FOUND,
                             ResponseCode.PULL_RETRY_IMMEDIATELY,
                             ResponseCode.PULL_OFFSET_MOVED -> false;
-                    default -> givesUp(broker, run, response);
+                    default -> givesUp(broker, process, response);
                 });
     }
 
     /** A busy broker is asked again without a limit: under load, the rebuild takes longest. */
-    private static boolean givesUp(Broker broker, Run run, RemotingCommand refusal) {
-        if (refusal.getCode() == ResponseCode.SYSTEM_BUSY || run.refusals.incrementAndGet() < MOST_REFUSALS) {
+    private static boolean givesUp(Broker broker, MasterProcess process, RemotingCommand refusal) {
+        if (refusal.getCode() == ResponseCode.SYSTEM_BUSY || process.refusals.incrementAndGet() < MOST_REFUSALS) {
             return false;
         }
         LOG.warn(

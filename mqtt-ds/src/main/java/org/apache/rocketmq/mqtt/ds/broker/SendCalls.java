@@ -59,15 +59,15 @@ public final class SendCalls {
     public record Content(Map<String, String> properties, Payload body) {}
 
     SendCalls(BrokerConnections connections, TrialSends trials, Function<Broker, CompletionStage<Void>> boundaryCheck) {
-this.trials = trials;
-this.boundaryCheck = boundaryCheck;
+        this.trials = trials;
+        this.boundaryCheck = boundaryCheck;
         this.connections = connections;
         this.tallies = new Tallies(connections.host, connections.sends::loopOfCaller);
         this.rightTrials = LogThrottle.everyTenSeconds(connections.host::nanos);
         this.monitor = new SendMonitor(connections.unavailable);
-if (trials.needsSlave()) {
-monitor.requireSlave();
-}
+        if (trials.needsSlave()) {
+            monitor.requireSlave();
+        }
     }
 
     /** For plug-ins: replaces {@link ClusterHooks#trials}. */
@@ -101,9 +101,9 @@ monitor.requireSlave();
     }
 
     /** Whether a broker stores a {@linkplain TrialSends trial message}. */
-CompletionStage<Boolean> trial(Broker broker) {
-TrialSends wanted = trials;
-QueueAddress queue = wanted.queues().apply(broker);
+    CompletionStage<Boolean> trial(Broker broker) {
+        TrialSends wanted = trials;
+        QueueAddress queue = wanted.queues().apply(broker);
         if (queue == null) {
             return CompletableFuture.completedStage(true);
         }

@@ -281,7 +281,7 @@ final class BoundaryAgreement {
     }
 
     private CompletionStage<Void> check() {
-        return Stages.invoke(this::lacksMarkers)
+        return Stages.invoke(this::confirmNoMarkers)
                 .thenCompose(isCertain -> isCertain ? CompletableFuture.<Void>completedStage(null) : awaitDecision())
                 .exceptionally(fault -> {
                     throw new GatewayException(
@@ -292,7 +292,7 @@ final class BoundaryAgreement {
     }
 
     /** In a cluster without a budget, only a marker makes messages depend on the metadata. */
-    private CompletionStage<Boolean> lacksMarkers() {
+    private CompletionStage<Boolean> confirmNoMarkers() {
         if (!broker.answers()) {
             return CompletableFuture.completedStage(!isExpected);
         }

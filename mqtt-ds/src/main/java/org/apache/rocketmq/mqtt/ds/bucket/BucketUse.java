@@ -76,12 +76,14 @@ public final class BucketUse implements AutoCloseable {
     public BucketUse(
             Bookmarks bookmarks,
             String node,
-            @Nullable RouteCopy runs, @Nullable Follower follower, Formats formats,
+            @Nullable RouteCopy runs,
+            @Nullable Follower follower,
+            Formats formats,
             Scheduler scheduler,
             LongSupplier nanoClock) {
         this.bookmarks = bookmarks;
         this.follower = follower;
-this.formats = formats;
+        this.formats = formats;
         this.readers = runs == null ? null : new BucketReaders(bookmarks, BOOKMARK, node, runs);
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;

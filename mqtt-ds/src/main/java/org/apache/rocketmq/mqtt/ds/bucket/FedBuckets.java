@@ -24,10 +24,10 @@ public final class FedBuckets {
 
     private final long offsetGeneration;
     private final @Nullable Boundary boundary;
-    private final Map<String, Run> runs = CacheBuilder.newBuilder()
+    private final Map<String, GaplessEntries> runs = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumSize(MOST_BUCKETS)
-            .<String, Run>build()
+            .<String, GaplessEntries>build()
             .asMap();
 
     /** Where an entry of the feed is for one light queue. */
@@ -41,9 +41,9 @@ public final class FedBuckets {
         /** The same as a log position; {@link Long#MAX_VALUE} if that is not known. */
         final long clearSince;
 
-        final Run run;
+        final GaplessEntries run;
 
-        private Sighting(long ownOffset, long bucketOffset, long clearFrom, long clearSince, Run run) {
+        private Sighting(long ownOffset, long bucketOffset, long clearFrom, long clearSince, GaplessEntries run) {
             this.ownOffset = ownOffset;
             this.bucketOffset = bucketOffset;
             this.clearFrom = clearFrom;
@@ -83,7 +83,7 @@ public final class FedBuckets {
             return null;
         }
         String bucket = boundary == null ? LmqNames.bucketOf(queue) : boundary.bucketOf(queue);
-        Run run = runs.computeIfAbsent(bucket, first -> new Run(start));
+        GaplessEntries run = runs.computeIfAbsent(bucket, first -> new GaplessEntries(start));
         if (ownOffset >= 0) {
             return run.beside(queue.hashCode(), ownOffset);
         }
@@ -92,7 +92,7 @@ public final class FedBuckets {
     }
 
     /** The latest entries of a bucket that the feed has shown without a gap. Guarded by this. */
-    static final class Run {
+    static final class GaplessEntries {
         private long first;
         /** The bucket has no entry before the run from this log position on. */
         private long firstPosition;
@@ -107,7 +107,7 @@ public final class FedBuckets {
         private int size;
 
         /** @param start the log position from which on the bucket counts */
-        Run(long start) {
+        GaplessEntries(long start) {
             firstPosition = start;
         }
 

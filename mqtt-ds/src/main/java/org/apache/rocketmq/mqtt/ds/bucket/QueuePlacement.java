@@ -86,11 +86,11 @@ public final class QueuePlacement {
     }
 
     /** Whether messages with light queues must wait until all gateways read buckets. At a low rate, they use the reserve. */
-    public boolean mustWait(Broker broker) {
-        return broker.boundaryState().holdsSends() || (broker.boundary() == null && mustWait());
+    public boolean beginBucketsIfDue(Broker broker) {
+        return broker.boundaryState().holdsSends() || (broker.boundary() == null && beginBucketsIfDue());
     }
 
-    boolean mustWait() {
+    boolean beginBucketsIfDue() {
         LightQueueRoom now = room.get();
         return now != LightQueueRoom.AMPLE
                 && !buckets.mayWrite()

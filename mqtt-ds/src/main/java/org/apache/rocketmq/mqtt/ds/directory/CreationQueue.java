@@ -95,7 +95,7 @@ final class CreationQueue {
     }
 
     /** Whether any gateway has released names since the last call. */
-    boolean hasNewRoom() {
+    boolean takeNewRoom() {
         return newRoom.getAndSet(false);
     }
 

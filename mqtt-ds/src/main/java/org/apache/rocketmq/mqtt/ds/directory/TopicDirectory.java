@@ -384,7 +384,7 @@ public final class TopicDirectory {
     public void refresh() {
         postponed.clear();
         CompletionStage<Void> unusedRefresh = cluster.openTopics().refresh();
-        if (creations.hasNewRoom()) {
+        if (creations.takeNewRoom()) {
             missing.clear();
         }
         if (needsRoom.getAndSet(false) || !missing.isEmpty()) {

@@ -199,7 +199,7 @@ final class EventTopic implements EventSink {
                     } else if (result == SendResult.BATCH_REFUSED) {
                         return sendFrom(batch, from, true); // one of them is refused, the others are not
                     }
-                    return isDone(topic, result, next - from)
+                    return settle(topic, result, next - from)
                             ? sendFrom(batch, next, alone)
                             : CompletableFuture.completedStage(messages.subList(from, messages.size()));
                 })
@@ -217,7 +217,7 @@ final class EventTopic implements EventSink {
     }
 
     /** @return false if the messages must be sent again */
-    private boolean isDone(String topic, SendResult result, int count) {
+    private boolean settle(String topic, SendResult result, int count) {
         if (result.stored() == SendResult.IsStored.YES) {
             stored.add(count);
             return true;

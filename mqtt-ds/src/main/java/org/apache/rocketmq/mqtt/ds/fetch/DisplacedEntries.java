@@ -143,7 +143,7 @@ public final class DisplacedEntries implements BrokerCalls.Repair {
             return broker.positionOf(stored.getCommitLogOffset());
         }
 
-        private boolean isKnown(long offset, MessageExt copy) {
+        private boolean takeKnownResult(long offset, MessageExt copy) {
             Result earlier = known.getIfPresent(new Place(queue, logGeneration, offset, positionOf(copy)));
             if (earlier != null) {
                 results.put(offset, earlier);
@@ -159,7 +159,7 @@ public final class DisplacedEntries implements BrokerCalls.Repair {
 
         private NavigableSet<Long> unresolved() {
             NavigableSet<Long> offsets = new TreeSet<>(copies.keySet());
-            offsets.removeIf(offset -> isKnown(offset, copyAt(offset)));
+            offsets.removeIf(offset -> takeKnownResult(offset, copyAt(offset)));
             return offsets;
         }
 
@@ -170,7 +170,7 @@ public final class DisplacedEntries implements BrokerCalls.Repair {
         /** Finds the position for an offset, unless that needs a search. A copy that was sent alone has got new offsets. */
         private CompletionStage<Void> findByKey(long offset) {
             MessageExt copy = copyAt(offset);
-            if (isKnown(offset, copy)) {
+            if (takeKnownResult(offset, copy)) {
                 return CompletableFuture.completedStage(null);
             } else if (isInFile
                     && (offset == 0
@@ -219,7 +219,7 @@ public final class DisplacedEntries implements BrokerCalls.Repair {
                     if (!MessageCodec.mayHaveCopiedOffsets(entry)) {
                         others.put(at, entry);
                     } else {
-                        boolean unused = isKnown(at, entry);
+                        boolean unused = takeKnownResult(at, entry);
                     }
                     at++;
                 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes the entries of one light queue from the gateway's {@link Feed}, as long as their offsets follow each other. With
  * buckets, they also have to be {@linkplain UnconfirmedEntries confirmed}. The state belongs to the reader's
- * {@link Owner}.
+ * {@link StepExecutor}.
  */
 final class FedEntries {
 
@@ -34,7 +34,7 @@ final class FedEntries {
     private final Broker broker;
     private final QueueWindow window;
     private final ReadProgress progress;
-    private final Owner owner;
+    private final StepExecutor owner;
     private final QueuePuller puller;
     private final QueueReaderContext context;
 
@@ -43,7 +43,8 @@ final class FedEntries {
 
     private long unconfirmedAtStep;
 
-    FedEntries(QueueView view, ReadProgress progress, Owner owner, QueuePuller puller, QueueReaderContext context) {
+    FedEntries(
+            QueueView view, ReadProgress progress, StepExecutor owner, QueuePuller puller, QueueReaderContext context) {
         this.view = view;
         this.reader = view.reader;
         this.broker = reader.queue().broker();
@@ -64,7 +65,7 @@ final class FedEntries {
         Start known = window.start() == null ? knownStart(entries.get(0), offsetGeneration) : null;
         if (known != null) {
             puller.begin(known);
-            puller.caughtUp();
+            puller.markCaughtUp();
         }
         // A broker that cannot open the file of a new queue drops its entry, but not that of the feed.
         if (window.end() == 0 && broker.opensFilesForLightQueues()) {
@@ -207,7 +208,7 @@ final class FedEntries {
             unconfirmed = null;
             if (window.start() == null) {
                 puller.begin(start);
-                puller.caughtUp();
+                puller.markCaughtUp();
             }
             if (unread.isEmpty()) {
                 passTo(entries.end(), window.unconfirmedTo());
@@ -252,7 +253,7 @@ final class FedEntries {
         int messages = window.passTo(offset, position);
         context.meters().messages.add(messages);
         context.meters().confirmed.add(messages);
-        long unused = progress.readTo(position, context.host().nanos());
+        long unused = progress.advanceTo(position, context.host().nanos());
         view.keepMessages();
         view.signal();
     }

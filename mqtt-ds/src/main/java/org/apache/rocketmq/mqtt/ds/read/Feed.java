@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Follows this gateway's feed at one broker: the light queue that senders name in each message for its subscribers. See
  * ADR 012. It pauses between its pulls while subscribers get their messages from memory.
  *
- * <p>Any thread may call it; the state belongs to its {@link Owner}.
+ * <p>Any thread may call it; the state belongs to its {@link StepExecutor}.
  */
 final class Feed {
 
@@ -56,7 +56,7 @@ final class Feed {
     private final Listener listener;
     private final QueueReaderContext context;
 
-    private final Owner owner;
+    private final StepExecutor owner;
 
     private Phase phase = Phase.WORKING;
     /** Counts the pauses and held pulls, so that the end of an earlier one has no effect. */

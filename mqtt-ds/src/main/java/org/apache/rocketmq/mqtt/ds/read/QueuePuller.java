@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fills the window of a {@link QueueView}: finds its start, and pulls the entries that the feed does not bring. One turn
- * runs at a time, from {@link #beginTurn} to {@link #endTurn}. The state belongs to the reader's {@link Owner}.
+ * runs at a time, from {@link #beginTurn} to {@link #endTurn}. The state belongs to the reader's {@link StepExecutor}.
  */
 final class QueuePuller {
 
@@ -50,7 +50,7 @@ final class QueuePuller {
     private final Broker broker;
     private final QueueWindow window;
     private final ReadProgress progress;
-    private final Owner owner;
+    private final StepExecutor owner;
     private final QueueReaderContext context;
 
     /** Log position of the latest message that a pull has brought. Any thread reads it. */
@@ -83,7 +83,7 @@ final class QueuePuller {
     /** About how many messages before that end are not read yet. */
     private long backlog;
 
-    QueuePuller(QueueView view, ReadProgress progress, Owner owner, QueueReaderContext context) {
+    QueuePuller(QueueView view, ReadProgress progress, StepExecutor owner, QueueReaderContext context) {
         this.view = view;
         this.reader = view.reader;
         this.broker = reader.queue().broker();
@@ -272,8 +272,8 @@ final class QueuePuller {
         }
     }
 
-    void caughtUp() {
-        if (window.caughtUp()) {
+    void markCaughtUp() {
+        if (window.markCaughtUp()) {
             view.queue.signalNothingNew();
         }
     }
@@ -426,10 +426,10 @@ final class QueuePuller {
         }
         window.append(messages);
         if (isAtEnd) {
-            window.caughtUp();
+            window.markCaughtUp();
         }
         // Only now: until the window has a message, its announcement must hold back the other queues of a session.
-        long waited = progress.readTo(
+        long waited = progress.advanceTo(
                 messages.get(messages.size() - 1).commitLogOffset(),
                 context.host().nanos());
         boolean wasUnconfirmed = messages.get(0).commitLogOffset() <= window.unconfirmedTo();
@@ -479,7 +479,7 @@ final class QueuePuller {
     /** @param awaitsIndex whether the broker has yet to index a message that was wanted before the request */
     private void onEnd(boolean awaitsIndex) {
         isChecking = false;
-        caughtUp();
+        markCaughtUp();
         if (awaitsIndex && ++emptyPulls > MAX_EMPTY_PULLS) {
             context.meters().arrivalsNotFound.increment();
             LOG.warn(

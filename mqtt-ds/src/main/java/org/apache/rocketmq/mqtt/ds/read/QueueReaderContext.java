@@ -33,7 +33,7 @@ record QueueReaderContext(
         OtherQueues otherQueues,
         SharedEntries sharedEntries,
         Host host) {
-    Owner newOwner() {
-        return new Owner(pullLoop, scheduler);
+    StepExecutor newOwner() {
+        return new StepExecutor(pullLoop, scheduler);
     }
 }

@@ -114,7 +114,7 @@ final class QueueWindow {
     }
 
     /** The reader is at the end of the queue. Returns false if it was there before. */
-    synchronized boolean caughtUp() {
+    synchronized boolean markCaughtUp() {
         boolean isFirstTime = catchingUp;
         catchingUp = false;
         updateUnread();

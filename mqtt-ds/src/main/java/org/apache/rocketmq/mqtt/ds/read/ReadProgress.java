@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.ds.read;
 
 /**
  * The log positions up to which a {@link SharedQueueReader} knows of messages, and has read them. An arrival cannot wait for
- * the {@link Owner}: a thread that closes the reader must see it. Any thread reads; writing is guarded by this.
+ * the {@link StepExecutor}: a thread that closes the reader must see it. Any thread reads; writing is guarded by this.
  */
 final class ReadProgress {
     private volatile long readTo = -1;
@@ -29,7 +29,7 @@ final class ReadProgress {
     }
 
     /** @return nanoseconds since the oldest arrival that is read now; -1 if none was announced */
-    synchronized long readTo(long position, long nowNanos) {
+    synchronized long advanceTo(long position, long nowNanos) {
         long waited = latest > readTo ? nowNanos - unreadSinceNanos : -1;
         latest = Math.max(latest, position);
         readTo = Math.max(readTo, position);

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads one light queue at one broker for all its subscribers on this node. It notes each message that the gateway learns
  * of in the {@link ReadProgress} and the window, and leaves the reading to {@link FedEntries} and the {@link QueuePuller},
- * as steps of its {@link Owner}. Thread-safe.
+ * as steps of its {@link StepExecutor}. Thread-safe.
  */
 final class SharedQueueReader {
 
     final QueueView view;
     final QueueWindow window;
-    final Owner owner;
+    final StepExecutor owner;
 
     private final ReadProgress progress = new ReadProgress();
     private final QueuePuller puller;
@@ -153,7 +153,7 @@ final class SharedQueueReader {
     }
 
     /** Counts a sweep. After so many without work, returns the log position behind the last message read; else -1. */
-    long idlePosition(int sweeps) {
+    long countSweep(int sweeps) {
         long position = progress.readTo() + 1;
         return progress.countSweep(puller.isWorking()) >= sweeps ? position : -1;
     }

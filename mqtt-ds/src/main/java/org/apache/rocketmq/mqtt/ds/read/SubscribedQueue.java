@@ -123,7 +123,7 @@ final class SubscribedQueue {
     /** Closes idle readers, in each sweep. Those of several subscribers cost each of them little, and stay. */
     void closeIdleReaders(RecentArrivals arrivals) {
         readers.forEach((broker, reader) -> {
-            long position = reader.idlePosition(IDLE_SWEEPS);
+            long position = reader.countSweep(IDLE_SWEEPS);
             if (position >= 0 && subscribers.size() == 1) {
                 subscribers.forEach(
                         only -> only.executor.execute(() -> closeIdle(only, broker, reader, position, arrivals)));

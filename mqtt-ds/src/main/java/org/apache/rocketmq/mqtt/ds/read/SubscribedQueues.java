@@ -106,7 +106,9 @@ public final class SubscribedQueues
             Cluster cluster,
             BucketUse buckets,
             RecentBursts bursts,
-            Function<TopicFilter, CompletionStage<Void>> readBackendTopics, QueueReader.Replication replication, Scheduler scheduler,
+            Function<TopicFilter, CompletionStage<Void>> readBackendTopics,
+            QueueReader.Replication replication,
+            Scheduler scheduler,
             Meters meters) {
         this.earlyArrivals = new RecentArrivals(EARLY_QUEUES, cluster.host()::nanos);
         this.endRequests = new Allowance(
@@ -122,7 +124,7 @@ public final class SubscribedQueues
                 found -> found.map(each -> each.message().weight()).orElse(0));
         this.readBackendTopics = readBackendTopics;
         this.replication = replication;
-this.buckets = buckets;
+        this.buckets = buckets;
         this.bucketIndex = new BucketIndex(cluster.calls());
         LmqMeters lmqMeters = new LmqMeters(meters);
         this.fillers = new OffsetFillers(

@@ -131,7 +131,7 @@ final class SweepPlan {
 
     private List<Check> takeSample(List<Broker> brokers) {
         if (!unsampled.hasNext()) {
-            sampledBrokers = brokers.stream().filter(this::hasGrown).toList();
+            sampledBrokers = brokers.stream().filter(this::sampleGrowth).toList();
             unsampled = sampledBrokers.isEmpty() ? Collections.emptyIterator() : queues.iterator();
         }
         List<Check> checks = new ArrayList<>();
@@ -150,7 +150,7 @@ final class SweepPlan {
         return checks;
     }
 
-    private boolean hasGrown(Broker broker) {
+    private boolean sampleGrowth(Broker broker) {
         long end = broker.mark();
         Long before = sampledUpTo.put(broker, end);
         return before == null || before != end;

@@ -14,7 +14,7 @@
  * MissedMessageSweep         looks for messages that were not announced
  * </pre>
  *
- * <p><b>Threads.</b> Each reader and each feed has an {@code Owner}, which runs its steps one at a time: arrivals, answers of
+ * <p><b>Threads.</b> Each reader and each feed has a {@code StepExecutor} as its owner, which runs its steps one at a time: arrivals, answers of
  * the broker and timers. A step runs on its caller's thread, since waking another one costs more than a message. The
  * scheduler's thread owns the sweep.
  *

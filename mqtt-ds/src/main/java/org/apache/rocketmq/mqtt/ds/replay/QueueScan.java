@@ -199,7 +199,7 @@ final class QueueScan implements LogMerge.Queue {
                 .thenCombineAsync(
                         index,
                         (done, indexed) -> {
-                            if (isCreatedAgain(answers.get(0).join(), checked, indexed.positions())) {
+                            if (detectRecreation(answers.get(0).join(), checked, indexed.positions())) {
                                 startAgain();
                                 return 0;
                             }
@@ -216,7 +216,7 @@ final class QueueScan implements LogMerge.Queue {
     }
 
     /** The offsets of a new queue begin at 0, and may have passed the old one already. */
-    private boolean isCreatedAgain(PullResponse pulled, long checked, List<Long> positions) {
+    private boolean detectRecreation(PullResponse pulled, long checked, List<Long> positions) {
         KnownEntry before = known;
         if (!positions.isEmpty()) {
             known = new KnownEntry(checked, positions.get(0));

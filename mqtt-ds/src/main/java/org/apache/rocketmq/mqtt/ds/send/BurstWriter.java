@@ -195,7 +195,7 @@ final class BurstWriter {
                         messages.stream().map(Unlisted::positionToRestore).toList();
                 storedReferences.add(content, positions, reference, stored);
                 references.announce(entry, stored, number -> {
-                    boolean isEarly = senders.isAvailableEarly(
+                    boolean isEarly = senders.noteInHistory(
                             messages.get(number).publication(), reference.mayHaveCopy() ? null : stored);
                     return (queue, position, early) ->
                             senders.announce(List.of(queue), stored, position, isEarly ? early : null);

@@ -70,7 +70,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
     private final Meters.Counter lateAnswers;
     private final LongAdder appended = new LongAdder();
     private final AtomicLong pendingBytes = new AtomicLong();
-    private final Owners<ClientId, Publication> sequences;
+    private final LoopWorkers<ClientId, Publication> sequences;
     private final Senders senders;
     private final @Nullable ReplicationWaiter replication;
     private final WillBursts wills;
@@ -131,7 +131,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
                 replication);
         this.senders = new Senders(
                 context,
-                new Owners<>((key, all) -> new OrderedSender(key, context, all)),
+                new LoopWorkers<>((key, all) -> new OrderedSender(key, context, all)),
                 settings,
                 cluster,
                 arrivals,
@@ -141,7 +141,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
                 new ReferenceWriter(senders, directories.bursts(), meters.counter("mqtt_store_references"));
         BurstWriter bursts = new BurstWriter(writer, meters);
         SharedBursts shared = new SharedBursts(senders, bursts, meters);
-        this.sequences = new Owners<>((key, all) -> new PublisherSequence(key, senders, bursts, shared, all));
+        this.sequences = new LoopWorkers<>((key, all) -> new PublisherSequence(key, senders, bursts, shared, all));
         this.wills = new WillBursts(senders, bursts);
         this.orphans = bookmarks -> new OrphanedBursts(senders, bursts.storedReferences, directories, bookmarks);
         this.references = new DispatchWriter(writer, tracer, meters);
@@ -428,7 +428,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         CompletionStage<Void> stored = withMemory(publication, () -> {
             senders.arrivals().onSend(publication.queues(), publication.done());
             senders.context().barrier().enter(publication.message().publisher(), publication.done(), () -> {
-                if (followsMessages(publication) || !wills.offer(publication)) {
+                if (followsMessages(publication) || !wills.takeIfWill(publication)) {
                     storeInOrder(publication);
                 }
             });

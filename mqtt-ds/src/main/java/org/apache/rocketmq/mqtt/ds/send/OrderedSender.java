@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * ones follow when all of them are answered. Lives while it has messages. Its loop owns it and its messages, and
  * completes their futures in the order of the messages.
  */
-final class OrderedSender extends Owners.Owner<List<Outgoing>> {
+final class OrderedSender extends LoopWorkers.Worker<List<Outgoing>> {
 
     private static final Logger LOG = LoggerFactory.getLogger(OrderedSender.class);
     private static final Backoff RETRIES = new Backoff(20, 1_000);
@@ -40,12 +40,12 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
     private final SendContext context;
     private final SendAttempts attempts;
     private final ArrayDeque<Outgoing> waiting = new ArrayDeque<>(2); // includes those in flight
-    private final Owners<SenderKey, List<Outgoing>> owners;
+    private final LoopWorkers<SenderKey, List<Outgoing>> workers;
     private int failures;
 
-    OrderedSender(SenderKey key, SendContext context, Owners<SenderKey, List<Outgoing>> owners) {
+    OrderedSender(SenderKey key, SendContext context, LoopWorkers<SenderKey, List<Outgoing>> workers) {
         super(context.loops().ofCaller());
-        this.owners = owners;
+        this.workers = workers;
         this.key = key;
         this.context = context;
         this.attempts = new SendAttempts(key, context);
@@ -92,6 +92,7 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
 
     private Flight start(Outgoing oldest, SendAttempts own, TopicQueues queues) {
         QueueAddress home = own.home(queues, oldest);
+        oldest.notePauses(context.pauses(), context.nodes());
         if (waiting.size() > 1 && home != null && own.canLead(oldest, home)) {
             List<Outgoing> messages = new ArrayList<>();
             List<QueueAddress> homes = new ArrayList<>();
@@ -107,6 +108,7 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
     private void gather(Outgoing oldest, QueueAddress first, List<Outgoing> messages, List<QueueAddress> homes) {
         long bytes = 0;
         for (Outgoing each : waiting) {
+            each.notePauses(context.pauses(), context.nodes());
             bytes += each.weight();
             boolean fits = messages.size() < MOST_IN_FLIGHT && bytes <= MOST_BYTES_IN_FLIGHT;
             QueueAddress home = each == oldest ? first : fits ? attempts.homeBehind(oldest, first, each) : null;
@@ -183,7 +185,7 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
         if (stored == null) {
             flight.failed.set(index);
         } else if (message.isAtMostOnce || message.key != null || !flight.hasOvertaken(index)) {
-            message.storedEarly(stored);
+            message.markStoredEarly(stored);
         } else {
             message.sentAgain();
         }
@@ -266,7 +268,7 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
     private @Nullable Outgoing removeAndPeek(List<Outgoing> done) {
         done.forEach(waiting::removeFirstOccurrence);
         if (waiting.isEmpty()) {
-            owners.release(key, this);
+            workers.release(key, this);
         }
         return waiting.peekFirst();
     }

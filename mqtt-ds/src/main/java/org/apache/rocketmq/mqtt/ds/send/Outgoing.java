@@ -354,7 +354,7 @@ final class Outgoing {
     }
 
     /** The broker has the message, but not one that was sent before it. */
-    void storedEarly(Stored position) {
+    void markStoredEarly(Stored position) {
         storedEarly = position;
     }
 
@@ -365,9 +365,9 @@ final class Outgoing {
     }
 
     /** Whether the message can be sent without a search for it, together with others. */
-    boolean canFollow(PauseDetector pauses, Nodes nodes) {
+    boolean canFollow() {
         boolean isNew = !isRefusedInBatch && storedEarly == null && !(isAtMostOnce && isUnanswered());
-        return isNew && !isLate() && keyToFind(pauses, nodes) == null && permit.getAsBoolean();
+        return isNew && !isLate() && keyToFind() == null && permit.getAsBoolean();
     }
 
     boolean canBeInBatch() {
@@ -386,14 +386,18 @@ final class Outgoing {
      * <p>Without a sure lease, the next gateway does not wait for this one either. New messages need no search then, so that
      * they do not depend on all brokers while the metadata is away.
      */
-    @Nullable
-    String keyToFind(PauseDetector pauses, Nodes nodes) {
+    void notePauses(PauseDetector pauses, Nodes nodes) {
         if (key != null && !hasOwnKey) {
             mayBeStored |= wasSearchedFor
                     ? pauses.suspendedSince(notStoredAt)
                     : pauses.pausedSince(notStoredAt)
                             || (!nodes.isLeaseSure() && pauses.now() - notStoredAt > NEW_NANOS);
         }
+    }
+
+    /** The key to search for before the next send; null if no search is needed. Call {@link #notePauses} first. */
+    @Nullable
+    String keyToFind() {
         return mayBeStored || !unanswered.isEmpty() ? DroppedEntries.keyToFind(this) : null;
     }
 
@@ -432,19 +436,20 @@ final class Outgoing {
      * @param isHopeless whether all messages count as withdrawn: see {@link BrokerCalls#isHopeless}
      */
     void endIfWithdrawn(boolean isHopeless) {
-        boolean isOver = lastBroker == null
-                ? isHopeless
-                : !mayBeOnItsWay(lastBroker.interruptedSends()) && (isHopeless || isWithdrawn.getAsBoolean());
+        if (lastBroker != null
+                && interruptedNanos == null
+                && lastBroker.interruptedSends().connectionsEnded() != connectionsEnded) {
+            interruptedNanos = host.nanos();
+        }
+        boolean isOver =
+                lastBroker == null ? isHopeless : !mayBeOnItsWay() && (isHopeless || isWithdrawn.getAsBoolean());
         if (isOver) {
             deadlineNanos = host.nanos();
         }
     }
 
     /** A closed connection discards its unsent bytes, and the broker needs a moment to read the others. */
-    private boolean mayBeOnItsWay(InterruptedSends sends) {
-        if (interruptedNanos == null && sends.connectionsEnded() != connectionsEnded) {
-            interruptedNanos = host.nanos();
-        }
+    private boolean mayBeOnItsWay() {
         return isUnanswered()
                 && (interruptedNanos == null || host.nanos() - interruptedNanos < InterruptedSends.READ_NANOS);
     }

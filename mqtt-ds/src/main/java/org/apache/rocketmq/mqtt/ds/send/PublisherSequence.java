@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Lives while it has messages, or other gateways do not know of them. Its loop owns it.
  */
-final class PublisherSequence extends Owners.Owner<Publication> {
+final class PublisherSequence extends LoopWorkers.Worker<Publication> {
 
     /** A burst takes two requests after each other. */
     static final int SMALLEST_BURST = 3;
@@ -39,13 +39,13 @@ final class PublisherSequence extends Owners.Owner<Publication> {
     private static final int LARGEST_SHARE = Reference.MOST / 2;
 
     /** A publisher that pauses so long does not wait for each acknowledgement, so a late one costs it nothing. */
-    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(5 * SharedBursts.PATIENT_WAIT_MILLIS);
+    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(5 * SharedBursts.DEFERRED_WAIT_MILLIS);
 
     private final ClientId publisher;
     private final Senders senders;
     private final BurstWriter bursts;
     private final SharedBursts shared;
-    private final Owners<ClientId, Publication> owners;
+    private final LoopWorkers<ClientId, Publication> workers;
     private final ArrayDeque<Publication> waiting = new ArrayDeque<>(2);
 
     /** Messages and bursts that are being stored. */
@@ -69,20 +69,20 @@ final class PublisherSequence extends Owners.Owner<Publication> {
     /** Whether a step is being started. Messages that fail at once call back meanwhile. */
     private boolean running;
     /** Whether the first message may wait for those of other publishers, because its subscribers have it. */
-    private boolean isPatient;
+    private boolean isDeferred;
 
     PublisherSequence(
             ClientId publisher,
             Senders senders,
             BurstWriter bursts,
             SharedBursts shared,
-            Owners<ClientId, Publication> owners) {
+            LoopWorkers<ClientId, Publication> workers) {
         super(senders.context().loops().ofCaller());
         this.publisher = publisher;
         this.senders = senders;
         this.bursts = bursts;
         this.shared = shared;
-        this.owners = owners;
+        this.workers = workers;
     }
 
     @Override
@@ -92,23 +92,24 @@ final class PublisherSequence extends Owners.Owner<Publication> {
             return;
         }
         waiting.addLast(publication);
-        boolean isAwaited = !offer(publication);
+        boolean mayBeDeferred = offerToSubscribers(publication);
         if (refill != null && refill.isCompleteWith(waiting.size())) {
+            refill.end();
             shared.runAfterInput(this);
         } else if (isAtFirstItem() && loop == senders.context().loops().main) {
             run(); // no packets come with it
-        } else if (!isAwaited) {
-            isPatient = true;
-            shared.runWithOthers(this);
-        } else if (isPatient) {
-            hurry();
+        } else if (mayBeDeferred) {
+            isDeferred = true;
+            shared.defer(this);
+        } else if (isDeferred) {
+            endDeferral();
         } else if (waiting.size() == 1) { // otherwise the step that takes the first one goes on
             shared.runAfterInput(this); // the packets that came with it can join its burst
         }
     }
 
     /** Offers the message of a quiet publisher to the subscribers. True if its entry may be stored later. */
-    private boolean offer(Publication publication) {
+    private boolean offerToSubscribers(Publication publication) {
         PublishHistory history = publication.history();
         if (history == null) {
             return false;
@@ -123,7 +124,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
                 || !senders.offers().suits(message, destination.broker())) {
             return false;
         }
-        Runnable hurry = () -> loop.post(this::hurry);
+        Runnable hurry = () -> loop.post(this::endDeferral);
         history.offered(hurry); // first, so that the publisher's session knows of it before any answer
         return senders.offers()
                         .offer(message, publication.queues(), destination.broker(), now, hurry, publication.done())
@@ -131,11 +132,11 @@ final class PublisherSequence extends Owners.Owner<Publication> {
     }
 
     /** A message that no subscriber has waited for goes on like any other. */
-    void hurry() {
-        if (isPatient && !waiting.isEmpty()) {
+    void endDeferral() {
+        if (isDeferred && !waiting.isEmpty()) {
             shared.runAfterInput(this);
         }
-        isPatient = false;
+        isDeferred = false;
     }
 
     int waiting() {
@@ -144,7 +145,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
 
     /** The waiting messages, if they may be stored now in a burst with those of other publishers; otherwise null. */
     @Nullable
-    Share offer() {
+    Share waitingShare() {
         if (waiting.isEmpty() || waiting.size() > LARGEST_SHARE) {
             return null;
         }
@@ -160,7 +161,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
         return storing == 0 && !awaitsRefill() && (knownToPeers == null || haveLastQueues(share));
     }
 
-    /** Removes the offered messages, which must then be {@linkplain #stored(Share) stored}. */
+    /** Removes the messages of a share, which must then be {@linkplain #stored(Share) stored}. */
     void take(Share share) {
         beginBurst(share.messages());
     }
@@ -185,7 +186,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
         }
         running = false;
         if (waiting.isEmpty() && storing == 0 && knownToPeers == null) {
-            owners.release(publisher, this);
+            workers.release(publisher, this);
         }
     }
 

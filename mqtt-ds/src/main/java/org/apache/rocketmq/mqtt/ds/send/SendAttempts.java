@@ -118,7 +118,7 @@ record SendAttempts(SenderKey key, SendContext context) {
                 ? home.broker().keepsOrder()
                         && home.broker().capabilities().hasLightQueues()
                         && context.topics().hasLightQueues(key.parent())
-                        && !context.placement().mustWait(home.broker())
+                        && !context.placement().beginBucketsIfDue(home.broker())
                 : takesBatches(home);
     }
 
@@ -138,7 +138,7 @@ record SendAttempts(SenderKey key, SendContext context) {
 
     /** Whether the message can be sent without a request before it. */
     private boolean canFollow(Outgoing message, QueueAddress home) {
-        return message.canFollow(context.pauses(), context.nodes()) && canLeave(message, home);
+        return message.canFollow() && canLeave(message, home);
     }
 
     private boolean canLeave(Outgoing message, QueueAddress home) {
@@ -202,11 +202,11 @@ record SendAttempts(SenderKey key, SendContext context) {
         if (message.needsLightQueues() && !context.topics().hasLightQueues(key.parent())) {
             return retry("topic " + key.parent() + ": turned out to have no light queues");
         }
-        if (message.needsLightQueues() && context.placement().mustWait(home.broker())) {
+        if (message.needsLightQueues() && context.placement().beginBucketsIfDue(home.broker())) {
             message.awaitsBuckets = true;
             return retry("topic " + key.parent() + ": the gateways are just beginning to use buckets");
         }
-        String sought = message.keyToFind(context.pauses(), context.nodes());
+        String sought = message.keyToFind();
         if (sought == null) {
             return sendAlone(message, home);
         }
@@ -332,7 +332,8 @@ record SendAttempts(SenderKey key, SendContext context) {
         if (message.isLate()) { // the requests before it took too long
             return CompletableFuture.failedStage(late());
         }
-        if (message.keyToFind(context.pauses(), context.nodes()) != null) {
+        message.notePauses(context.pauses(), context.nodes());
+        if (message.keyToFind() != null) {
             return retry("topic " + key.parent()
                     + ": this gateway was paused, or its lease is in doubt, since the last check");
         }

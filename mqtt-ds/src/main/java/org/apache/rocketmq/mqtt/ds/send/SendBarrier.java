@@ -162,7 +162,7 @@ final class SendBarrier implements LayoutSwitch {
     private void startLater(Lane lane) {
         lane.loop.post(() -> {
             take(lane).forEach(work -> run(work.done, work.start));
-            if (hasMoreToStart(lane)) {
+            if (closeOrContinue(lane)) {
                 startLater(lane);
             }
         });
@@ -179,7 +179,7 @@ final class SendBarrier implements LayoutSwitch {
         return due;
     }
 
-    private synchronized boolean hasMoreToStart(Lane lane) {
+    private synchronized boolean closeOrContinue(Lane lane) {
         if (lane.held.isEmpty()) {
             lanes.remove(lane);
         }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /** Gives RocketMQ messages to their {@link OrderedSender}s, and announces those that are stored. Any thread. */
 record Senders(
         SendContext context,
-        Owners<SenderKey, List<Outgoing>> ordered,
+        LoopWorkers<SenderKey, List<Outgoing>> ordered,
         SendSettings settings,
         Cluster cluster,
         ArrivalListener arrivals,
@@ -207,7 +207,7 @@ record Senders(
                 .whenComplete((stored, fault) -> {
                     // A subscriber could get an earlier copy after later messages.
                     boolean mustBeRead = isReplacement || send.outgoing().mayHaveCopy() || publication.hasCopies();
-                    Content content = isAvailableEarly(publication, mustBeRead ? null : stored)
+                    Content content = noteInHistory(publication, mustBeRead ? null : stored)
                             ? new Content(publication.message(), OWN_STREAM)
                             : null;
                     if (fault == null) {
@@ -268,7 +268,7 @@ record Senders(
      *
      * @param stored null if storing failed, or if subscribers have to read the message in any case
      */
-    boolean isAvailableEarly(Publication publication, @Nullable Stored stored) {
+    boolean noteInHistory(Publication publication, @Nullable Stored stored) {
         Message message = publication.message();
         PublishHistory history = publication.history();
         if (history == null || !settings.deliverFromMemory()) {

@@ -29,7 +29,7 @@ final class SharedBursts {
     /** For messages that a subscriber waits for. */
     static final long WAIT_MILLIS = 8;
     /** For messages that were {@linkplain Offers offered}: only their acknowledgement is late. */
-    static final long PATIENT_WAIT_MILLIS = 50;
+    static final long DEFERRED_WAIT_MILLIS = 50;
     /** Still cheaper as a burst, for messages that have waited. */
     private static final int FEWEST_AFTER_WAIT = 8;
 
@@ -37,7 +37,7 @@ final class SharedBursts {
     private final BurstWriter writer;
     private final Meters.Counter stored;
     private final Map<OwnerLoop, Ready> ready = new ConcurrentHashMap<>();
-    private final Map<OwnerLoop, Ready> patient = new ConcurrentHashMap<>();
+    private final Map<OwnerLoop, Ready> deferred = new ConcurrentHashMap<>();
 
     /** A topic or broker that cannot store must not hold back the messages for others. */
     record Destination(String parent, Broker broker) {}
@@ -63,10 +63,10 @@ final class SharedBursts {
     }
 
     /** Like {@link #runAfterInput}, with a longer wait for a full burst. That method can end the wait. */
-    void runWithOthers(PublisherSequence sequence) {
-        patient.computeIfAbsent(
+    void defer(PublisherSequence sequence) {
+        deferred.computeIfAbsent(
                         sequence.loop,
-                        first -> new Ready(first, PATIENT_WAIT_MILLIS, Reference.MOST, PublisherSequence::hurry))
+                        first -> new Ready(first, DEFERRED_WAIT_MILLIS, Reference.MOST, PublisherSequence::endDeferral))
                 .add(sequence);
     }
 
@@ -146,7 +146,7 @@ final class SharedBursts {
             Runnable stored = beforeNextStart(() -> isStoring = false);
             isStoring = share(all, haveGathered ? FEWEST_AFTER_WAIT : FEWEST_MESSAGES, () -> loop.post(stored));
             if (isStoring) {
-                loop.postAfter(PATIENT_WAIT_MILLIS, stored); // a broker that hangs must not hold back other messages
+                loop.postAfter(DEFERRED_WAIT_MILLIS, stored); // a broker that hangs must not hold back other messages
             } else if (haveGathered) {
                 gathering.waitedInVain();
             }
@@ -163,19 +163,21 @@ final class SharedBursts {
         if (sequences.size() < 2 || count(sequences) < fewest) {
             return false;
         }
-        Map<Destination, List<Share>> offered = new HashMap<>();
+        Map<Destination, List<Share>> byDestination = new HashMap<>();
         for (PublisherSequence each : sequences) {
-            Share share = each.offer();
+            Share share = each.waitingShare();
             if (share != null) {
-                offered.computeIfAbsent(share.destination(), first -> new ArrayList<>())
+                byDestination
+                        .computeIfAbsent(share.destination(), first -> new ArrayList<>())
                         .add(share);
             }
         }
-        offered.values()
+        byDestination
+                .values()
                 .removeIf(shares ->
                         shares.stream().mapToInt(each -> each.messages().size()).sum() < fewest);
-        offered.values().forEach(shares -> storeInBursts(shares, afterEach));
-        return !offered.isEmpty();
+        byDestination.values().forEach(shares -> storeInBursts(shares, afterEach));
+        return !byDestination.isEmpty();
     }
 
     private static int count(Set<PublisherSequence> sequences) {

@@ -42,7 +42,7 @@ final class WillBursts {
     }
 
     /** @return false if the message is no such will, or has to be stored alone */
-    boolean offer(Publication publication) {
+    boolean takeIfWill(Publication publication) {
         Once once = publication.deduplication();
         if (once == null || !once.isFirstOfWill() || once.mayBeStored() || publication.fitsNoBurst()) {
             return false;

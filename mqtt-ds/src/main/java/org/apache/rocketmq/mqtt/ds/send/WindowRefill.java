@@ -46,11 +46,14 @@ final class WindowRefill {
         return expected > 0;
     }
 
-    /** Returns whether the wait ends with this message. */
+    /** Whether so many waiting messages are all that the wait is for. */
     boolean isCompleteWith(int waiting) {
-        boolean ends = isAwaited() && waiting >= expected;
-        expected = ends ? 0 : expected;
-        return ends;
+        return isAwaited() && waiting >= expected;
+    }
+
+    /** Ends the wait, because the expected messages have come. */
+    void end() {
+        expected = 0;
     }
 
     /** Returns what ends the present wait when its time is over. It has no effect on a later one. */

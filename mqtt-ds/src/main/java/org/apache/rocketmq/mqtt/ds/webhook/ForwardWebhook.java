@@ -81,7 +81,7 @@ public final class ForwardWebhook implements ForwardTarget {
         }
         return client.send(() -> events.binary(item), limit).thenCompose(result -> {
             EventData data = EventData.of(item.message());
-            if (data.isPlainText() && textAsBytes.isOfferedAfter(result.status())) {
+            if (data.isPlainText() && textAsBytes.offerAfter(result.status())) {
                 return offer(textAsBytes, result, () -> asBytes(item, limit), "text/plain, and gets text as bytes");
             }
             if (UNREAD_BINARY.contains(result.status()) && events.hasLargeHeaders(item)) {
@@ -101,7 +101,7 @@ public final class ForwardWebhook implements ForwardTarget {
         }
         return client.send(() -> events.batch(items), limit)
                 .thenCompose(result ->
-                        (items.size() == 1 || isAccepted(result)) && singleEvents.isOfferedAfter(result.status())
+                        (items.size() == 1 || isAccepted(result)) && singleEvents.offerAfter(result.status())
                                 ? offer(
                                         singleEvents,
                                         result,

@@ -30,7 +30,7 @@ final class Substitute {
     }
 
     /** The receiver has answered the usual request. */
-    synchronized boolean isOfferedAfter(int status) {
+    synchronized boolean offerAfter(int status) {
         readsUsual |= status / 100 == 2;
         return !readsUsual
                 && (unread.contains(status)

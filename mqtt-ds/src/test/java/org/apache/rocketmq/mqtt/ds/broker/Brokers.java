@@ -95,12 +95,14 @@ public final class Brokers {
 
     /** Calls that fail, without a connection. */
     public static BrokerCalls silent() {
-        return new BrokerCalls(new BrokerConnections(
-                NOT_CONNECTED,
-                NOT_CONNECTED,
-                broker -> CompletableFuture.completedStage(null),
-                unavailable(),
-                new CountingMeters()), ClusterHooks.none());
+        return new BrokerCalls(
+                new BrokerConnections(
+                        NOT_CONNECTED,
+                        NOT_CONNECTED,
+                        broker -> CompletableFuture.completedStage(null),
+                        unavailable(),
+                        new CountingMeters()),
+                ClusterHooks.none());
     }
 
     static UnavailableBrokers unavailable() {
@@ -117,8 +119,14 @@ public final class Brokers {
                 List.of("127.0.0.1:1"),
                 TestSettings.OPEN.credentials(),
                 address -> {});
-        private final BrokerCalls calls = new BrokerCalls(new BrokerConnections(
-                client, client, broker -> CompletableFuture.completedStage(null), unavailable(), new CountingMeters()), ClusterHooks.none());
+        private final BrokerCalls calls = new BrokerCalls(
+                new BrokerConnections(
+                        client,
+                        client,
+                        broker -> CompletableFuture.completedStage(null),
+                        unavailable(),
+                        new CountingMeters()),
+                ClusterHooks.none());
 
         public long of(String address) {
             return Long.parseLong(calls.admin()

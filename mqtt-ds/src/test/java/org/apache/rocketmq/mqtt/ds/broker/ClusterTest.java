@@ -169,7 +169,8 @@ final class ClusterTest {
                 List.of(names.address()),
                 TestSettings.OPEN,
                 LightQueueBudget.DEFAULT_IN_FILES,
-0, ClusterHooks.none(),
+                0,
+                ClusterHooks.none(),
                 metadata,
                 scheduler,
                 new CountingMeters())) {
@@ -224,7 +225,8 @@ final class ClusterTest {
                 List.of(names.address()),
                 TestSettings.OPEN,
                 LightQueueBudget.DEFAULT_IN_FILES,
-0, ClusterHooks.none(),
+                0,
+                ClusterHooks.none(),
                 metadata,
                 scheduler,
                 new CountingMeters())) {

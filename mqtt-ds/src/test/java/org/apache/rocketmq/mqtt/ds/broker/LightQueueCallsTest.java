@@ -50,12 +50,14 @@ final class LightQueueCallsTest {
     private final ScriptedServer slave = new ScriptedServer();
     private final AsyncRemotingClient client = new AsyncRemotingClient(
             Host.system(), Network.system(), List.of(master.address()), TestSettings.OPEN.credentials(), address -> {});
-    private final BrokerCalls calls = new BrokerCalls(new BrokerConnections(
-            client,
-            client,
-            broker -> CompletableFuture.completedStage(null),
-            Brokers.unavailable(),
-            new CountingMeters()), ClusterHooks.none());
+    private final BrokerCalls calls = new BrokerCalls(
+            new BrokerConnections(
+                    client,
+                    client,
+                    broker -> CompletableFuture.completedStage(null),
+                    Brokers.unavailable(),
+                    new CountingMeters()),
+            ClusterHooks.none());
     private final AtomicLong nanos = new AtomicLong();
     private final Broker broker = new Broker(Host.system(), "broker-a", master.address(), null);
 
@@ -220,7 +222,8 @@ final class LightQueueCallsTest {
         BucketUse buckets = new BucketUse(
                 new InMemoryMetadata(new InMemoryRoutes()),
                 "n",
-                null, null,
+                null,
+                null,
                 new PresentFormats(),
                 new DelayedTasks(),
                 nanos::get);

@@ -35,12 +35,14 @@ final class PositionReadTest {
     private final ScriptedServer master = new ScriptedServer();
     private final AsyncRemotingClient client = new AsyncRemotingClient(
             Host.system(), Network.system(), List.of(master.address()), TestSettings.OPEN.credentials(), address -> {});
-    private final BrokerCalls calls = new BrokerCalls(new BrokerConnections(
-            client,
-            client,
-            broker -> CompletableFuture.completedStage(null),
-            Brokers.unavailable(),
-            new CountingMeters()), ClusterHooks.none());
+    private final BrokerCalls calls = new BrokerCalls(
+            new BrokerConnections(
+                    client,
+                    client,
+                    broker -> CompletableFuture.completedStage(null),
+                    Brokers.unavailable(),
+                    new CountingMeters()),
+            ClusterHooks.none());
     private final Broker broker = new Broker(Host.system(), "broker-a", master.address(), null);
     private final List<String> named = new CopyOnWriteArrayList<>();
     private volatile boolean needsTopic = true;

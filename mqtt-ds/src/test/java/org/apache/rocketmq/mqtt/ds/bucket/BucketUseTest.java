@@ -17,8 +17,10 @@ final class BucketUseTest {
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
     private final LaggingRoutes runs = new LaggingRoutes(new InMemoryRoutes());
     private final DelayedTasks timers = new DelayedTasks();
-    private final BucketUse reader = new BucketUse(metadata, "reader", runs, null, new PresentFormats(), timers, () -> 0);
-    private final BucketUse sender = new BucketUse(metadata, "sender", runs, null, new PresentFormats(), timers, () -> 0);
+    private final BucketUse reader =
+            new BucketUse(metadata, "reader", runs, null, new PresentFormats(), timers, () -> 0);
+    private final BucketUse sender =
+            new BucketUse(metadata, "sender", runs, null, new PresentFormats(), timers, () -> 0);
 
     @BeforeEach
     void announce() {

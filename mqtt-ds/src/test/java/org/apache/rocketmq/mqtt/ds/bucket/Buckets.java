@@ -22,7 +22,8 @@ public final class Buckets {
         BucketUse use = new BucketUse(
                 new InMemoryMetadata(new InMemoryRoutes()),
                 "n",
-                null, null,
+                null,
+                null,
                 new PresentFormats(),
                 new DelayedTasks(),
                 () -> 0);

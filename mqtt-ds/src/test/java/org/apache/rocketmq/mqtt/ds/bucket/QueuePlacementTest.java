@@ -47,10 +47,10 @@ final class QueuePlacementTest {
     @Test
     void usesOwnQueuesWhileThereIsRoomOrAGatewayCannotReadBuckets() {
         room = LightQueueRoom.AMPLE;
-        assertThat(placement.mustWait()).isFalse();
+        assertThat(placement.beginBucketsIfDue()).isFalse();
         room = LightQueueRoom.NONE;
         allRead = false;
-        assertThat(placement.mustWait()).isFalse();
+        assertThat(placement.beginBucketsIfDue()).isFalse();
         assertThat(indexed(QUIET)).isEqualTo(QUIET);
         assertThat(gateway().isUnused()).isTrue();
         assertThat(requests).isZero();
@@ -88,10 +88,10 @@ final class QueuePlacementTest {
         indexed(QUIET);
         room = LightQueueRoom.SCARCE;
         for (int i = 0; i < QueuePlacement.ENTRIES_BEFORE_WAIT; i++) {
-            assertThat(placement.mustWait()).isFalse();
+            assertThat(placement.beginBucketsIfDue()).isFalse();
             assertThat(indexed(QUIET)).isEqualTo(QUIET);
         }
-        assertThat(placement.mustWait()).isTrue();
+        assertThat(placement.beginBucketsIfDue()).isTrue();
         assertThat(indexed(QUIET)).isEqualTo(QUIET);
         assertThat(reader.isUnused()).isTrue();
 
@@ -100,7 +100,7 @@ final class QueuePlacementTest {
         assertThat(gateway().mayWrite()).isFalse();
         delayed.run();
 
-        assertThat(placement.mustWait()).isFalse();
+        assertThat(placement.beginBucketsIfDue()).isFalse();
         assertThat(indexed(QUIET)).isEqualTo(LmqNames.bucketOf(QUIET));
         assertThat(gateway().mayWrite()).as("a gateway that starts later").isTrue();
     }
@@ -171,7 +171,7 @@ final class QueuePlacementTest {
     }
 
     private void begin() {
-        assertThat(placement.mustWait()).isTrue();
+        assertThat(placement.beginBucketsIfDue()).isTrue();
         delayed.run();
     }
 
@@ -184,7 +184,8 @@ final class QueuePlacementTest {
         BucketUse use = new BucketUse(
                 metadata,
                 "n",
-                null, null,
+                null,
+                null,
                 new PresentFormats() {
                     @Override
                     public boolean hasBuckets() {

@@ -110,13 +110,13 @@ final class CreationQueueTest {
         CreationQueue queue = gateway(LIMIT);
         queue.refresh();
         assertThat(request(queue, "payments")).isCompletedWithValue(Outcome.OVER_LIMIT);
-        assertThat(queue.hasNewRoom()).isFalse();
+        assertThat(queue.takeNewRoom()).isFalse();
 
         created.remove(0);
         gateway(LIMIT).refresh();
         queue.refresh();
 
-        assertThat(queue.hasNewRoom()).isTrue();
+        assertThat(queue.takeNewRoom()).isTrue();
         assertThat(request(queue, "payments")).isCompletedWithValue(Outcome.CREATED);
         assertThat(request(queue, "invoices")).isCompletedWithValue(Outcome.OVER_LIMIT);
     }

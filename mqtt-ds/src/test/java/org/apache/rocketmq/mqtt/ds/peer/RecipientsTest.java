@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
-import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -24,6 +23,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.directory.InterestedNodes;
+import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Recipients;
@@ -54,7 +54,8 @@ final class RecipientsTest {
             cluster,
             new BucketUse(metadata, "own", null, null, new PresentFormats(), scheduler, () -> 0),
             new RecentBursts(),
-            filter -> CompletableFuture.completedStage(null), QueueReader.Replication.NOT_AWAITED,
+            filter -> CompletableFuture.completedStage(null),
+            QueueReader.Replication.NOT_AWAITED,
             scheduler,
             meters);
     private final InMemoryCluster gateways = new InMemoryCluster();

@@ -40,7 +40,7 @@ final class QueueWindowTest {
         appendOneEachSecond(7, 200);
         assertThat(window.messages().first()).as("a backlog stays").isEqualTo(5);
 
-        window.caughtUp();
+        window.markCaughtUp();
         appendOneEachSecond(200, 1_000);
 
         assertThat(window.messages().first()).isEqualTo(939);

@@ -401,7 +401,7 @@ final class ReaderWithBucketTest {
     private void awaitEnd(long offset) {
         await().pollDelay(Duration.ZERO)
                 .atMost(20, SECONDS)
-                .until(() -> reader.view.window().end() == offset && reader.idlePosition(1) >= 0);
+                .until(() -> reader.view.window().end() == offset && reader.countSweep(1) >= 0);
         Contexts.awaitSteps(reader);
     }
 

@@ -477,7 +477,7 @@ final class SharedQueueReaderTest {
         queue = List.of(99_000L, 99_100L, 99_200L);
         reader.onArrival(ArrivalListener.UNKNOWN, null, null);
         await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 3);
-        await("the end of its turn").atMost(20, SECONDS).until(() -> reader.idlePosition(1) >= 0);
+        await("the end of its turn").atMost(20, SECONDS).until(() -> reader.countSweep(1) >= 0);
     }
 
     private void replaceThemBySix() throws Exception {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
-import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -24,6 +23,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
+import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -42,7 +42,8 @@ final class UnannouncedMessagesTest {
     private final ScriptedServer server = new ScriptedServer();
     private final Cluster cluster =
             new Cluster(List.of(server.address()), TestSettings.OPEN, metadata, scheduler, meters);
-    private final BucketUse buckets = new BucketUse(metadata, "n", null, null, new PresentFormats(), scheduler, () -> 0);
+    private final BucketUse buckets =
+            new BucketUse(metadata, "n", null, null, new PresentFormats(), scheduler, () -> 0);
     private final SubscribedQueues queues = new SubscribedQueues(
             "n",
             true,
@@ -50,7 +51,8 @@ final class UnannouncedMessagesTest {
             cluster,
             buckets,
             new RecentBursts(),
-            filter -> CompletableFuture.completedStage(null), QueueReader.Replication.NOT_AWAITED,
+            filter -> CompletableFuture.completedStage(null),
+            QueueReader.Replication.NOT_AWAITED,
             scheduler,
             meters);
 

@@ -40,8 +40,8 @@ final class OrderedSenderTest {
     private final CountingMeters meters = new CountingMeters();
     private final DelayedTasks delayed = new DelayedTasks();
     private final SendLoops loops = new SendLoops(new EventLoops(), ImmediateEventExecutor.INSTANCE);
-    private final Owners<SenderKey, List<Outgoing>> senders =
-            new Owners<>((key, all) -> new OrderedSender(key, context(), all));
+    private final LoopWorkers<SenderKey, List<Outgoing>> senders =
+            new LoopWorkers<>((key, all) -> new OrderedSender(key, context(), all));
 
     @Test
     void keysOfDevicesWithTheirOwnTopicsUseAllBucketsOfAMap() {

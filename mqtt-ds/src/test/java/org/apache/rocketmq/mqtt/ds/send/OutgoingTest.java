@@ -50,6 +50,11 @@ final class OutgoingTest {
         }
     }
 
+    private String keyToFind(Outgoing message) {
+        message.notePauses(pauses, nodes);
+        return message.keyToFind();
+    }
+
     private void pause() {
         clock.addAndGet(Duration.ofSeconds(2).toNanos());
     }
@@ -59,7 +64,7 @@ final class OutgoingTest {
         pauses.tick();
         Outgoing message = pending(deduplication(false));
         tickFor(60);
-        assertThat(message.keyToFind(pauses, nodes)).isNull();
+        assertThat(keyToFind(message)).isNull();
     }
 
     @Test
@@ -67,11 +72,11 @@ final class OutgoingTest {
         pauses.tick();
         nodes.leaseIsSure(false);
         Outgoing message = pending(deduplication(false));
-        assertThat(message.keyToFind(pauses, nodes)).isNull();
+        assertThat(keyToFind(message)).isNull();
 
         tickFor(60);
 
-        assertThat(message.keyToFind(pauses, nodes)).isEqualTo("key");
+        assertThat(keyToFind(message)).isEqualTo("key");
     }
 
     @Test
@@ -80,23 +85,23 @@ final class OutgoingTest {
         Outgoing message = pending(deduplication(false));
         tickFor(1);
         pause();
-        assertThat(message.keyToFind(pauses, nodes)).isEqualTo("key");
+        assertThat(keyToFind(message)).isEqualTo("key");
         tickFor(1);
         long searchedAt = pauses.now();
-        assertThat(message.keyToFind(pauses, nodes)).isEqualTo("key");
+        assertThat(keyToFind(message)).isEqualTo("key");
         message.notFound(searchedAt);
-        assertThat(message.keyToFind(pauses, nodes)).isNull();
+        assertThat(keyToFind(message)).isNull();
         pause();
-        assertThat(message.keyToFind(pauses, nodes)).isEqualTo("key");
+        assertThat(keyToFind(message)).isEqualTo("key");
     }
 
     @Test
     void aMessageThatMayBeStoredNeedsASearchIfItHasAKey() {
-        assertThat(pending(deduplication(true)).keyToFind(pauses, nodes)).isEqualTo("key");
+        assertThat(keyToFind(pending(deduplication(true)))).isEqualTo("key");
         pauses.tick();
         Outgoing withoutKey = pending(null);
         pause();
-        assertThat(withoutKey.keyToFind(pauses, nodes)).isNull();
+        assertThat(keyToFind(withoutKey)).isNull();
     }
 
     @Test
@@ -105,7 +110,7 @@ final class OutgoingTest {
         Outgoing message = pending(deduplication(true));
         message.notFound(pauses.now());
         clock.addAndGet(Duration.ofSeconds(1).toNanos());
-        assertThat(message.keyToFind(pauses, nodes)).isNull();
+        assertThat(keyToFind(message)).isNull();
     }
 
     @Test

@@ -19,6 +19,7 @@ final class WindowRefillTest {
 
         assertThat(refill.isCompleteWith(9)).isFalse();
         assertThat(refill.isCompleteWith(10)).isTrue();
+        refill.end();
         assertThat(refill.isAwaited()).isFalse();
     }
 
@@ -46,6 +47,7 @@ final class WindowRefillTest {
         long unused = refill.begin(4, 6, FAR);
         Runnable timer = refill.timeOut(timeOuts::incrementAndGet);
         assertThat(refill.isCompleteWith(10)).isTrue();
+        refill.end();
         assertThat(refill.begin(10, 0, FAR)).isPositive();
 
         timer.run();

@@ -42,7 +42,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private final Host host;
     private final String address;
     private final EventLoop loop;
-    private final Owner owner;
+    private final Listener listener;
     private final OpenRequests requests = new OpenRequests();
     private final Runnable flush = this::flush;
 
@@ -55,7 +55,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private boolean isEnded;
 
     /** Is called on the loop of the connection. */
-    interface Owner {
+    interface Listener {
 
         void onReady(ServerConnection connection, SocketAddress server);
 
@@ -73,11 +73,11 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     private record Unsent(RemotingCommand request, Pending pending) {}
 
-    ServerConnection(Host host, String address, EventLoop loop, Owner owner) {
+    ServerConnection(Host host, String address, EventLoop loop, Listener listener) {
         this.host = host;
         this.address = address;
         this.loop = loop;
-        this.owner = owner;
+        this.listener = listener;
     }
 
     EventLoop loop() {
@@ -115,7 +115,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             run(this::end, () -> {}); // another thread reports a socket that could not be created
         } else if (waiting != null && !isEnded) {
             unsent = null;
-            owner.onReady(this, opened.remoteAddress());
+            listener.onReady(this, opened.remoteAddress());
             waiting.forEach(each -> write(each.request(), each.pending()));
         }
     }
@@ -213,7 +213,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object decoded) {
         if (decoded instanceof RemotingCommand response && response.isResponseType()) {
             requests.answered(response);
-            owner.onAnswer(this);
+            listener.onAnswer(this);
         } else {
             LOG.debug("server={} sent a request, which is ignored: {}", address, decoded);
         }
@@ -240,10 +240,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         }
         List<Long> silences = new ArrayList<>(0);
         List<Pending> late = requests.removeLate(now, silences::add);
-        silences.forEach(since -> owner.onSilence(this, since));
+        silences.forEach(since -> listener.onSilence(this, since));
         if (!late.isEmpty()) {
             if (requests.hasLateUnread()) {
-                owner.onLateUnread(this);
+                listener.onLateUnread(this);
             }
             Exception timeout = new RemotingTimeoutException("timed out");
             late.forEach(each -> each.answer.completeExceptionally(timeout));
@@ -279,7 +279,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         isEnded = true;
-        owner.onEnd(this);
+        listener.onEnd(this);
         if (channel != null) {
             ChannelFuture unused = channel.close();
         }

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * them as a single connection. They end together, and a loop uses its own only after the main one has shown that the
  * process is still the same: a restarted broker may have another commit log. See ADR 001. Thread-safe.
  */
-final class ServerLink implements ServerConnection.Owner {
+final class ServerLink implements ServerConnection.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerLink.class);
 

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * its caller's thread, also inside another step. Only if another thread is at work, it waits and then runs on the loop of
  * the pulls: the event loop of a client neither blocks here nor takes over the work of others.
  */
-final class Owner implements Executor {
-    private static final Logger LOG = LoggerFactory.getLogger(Owner.class);
+final class StepExecutor implements Executor {
+    private static final Logger LOG = LoggerFactory.getLogger(StepExecutor.class);
 
     private final Executor pullLoop;
     private final Scheduler scheduler;
@@ -26,7 +26,7 @@ final class Owner implements Executor {
     /** Null unless steps wait or the loop of the pulls runs them. At most a few for each message that is being stored. */
     private @Nullable Queue<Runnable> waiting;
 
-    Owner(Executor pullLoop, Scheduler scheduler) {
+    StepExecutor(Executor pullLoop, Scheduler scheduler) {
         this.pullLoop = pullLoop;
         this.scheduler = scheduler;
     }

@@ -17,9 +17,9 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.junit.jupiter.api.Test;
 
-final class OwnerTest {
+final class StepExecutorTest {
     private final Queue<Runnable> pullLoop = new ConcurrentLinkedQueue<>();
-    private final Owner owner = new Owner(pullLoop::add, new DelayedTasks());
+    private final StepExecutor owner = new StepExecutor(pullLoop::add, new DelayedTasks());
     private final List<String> steps = new ArrayList<>();
 
     @Test
@@ -71,7 +71,7 @@ final class OwnerTest {
         int perThread = 50_000;
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
-            Owner shared = new Owner(threads, new DelayedTasks());
+            StepExecutor shared = new StepExecutor(threads, new DelayedTasks());
             int[] next = new int[4];
             int[] inOrder = {0};
             CountDownLatch done = new CountDownLatch(next.length * perThread);

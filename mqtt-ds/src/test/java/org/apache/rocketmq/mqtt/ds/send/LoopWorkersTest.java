@@ -12,11 +12,11 @@ import org.apache.rocketmq.mqtt.ds.internal.OwnerLoop;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-final class OwnersTest {
+final class LoopWorkersTest {
     private final DefaultEventExecutor thread = new DefaultEventExecutor();
     private final List<String> taken = new ArrayList<>();
     private final List<Recorder> created = new ArrayList<>();
-    private final Owners<String, String> owners = new Owners<>((key, all) -> new Recorder());
+    private final LoopWorkers<String, String> workers = new LoopWorkers<>((key, all) -> new Recorder());
 
     @AfterEach
     void stop() {
@@ -26,7 +26,7 @@ final class OwnersTest {
     @Test
     void anItemOfTheOwnLoopIsTakenAtOnce() {
         onLoop(() -> {
-            owners.add("key", "a");
+            workers.add("key", "a");
             assertThat(taken).containsExactly("a");
         });
     }
@@ -34,10 +34,10 @@ final class OwnersTest {
     @Test
     void anItemDoesNotOvertakeOneFromAnotherThread_MQTT_4_6_0_5() {
         onLoop(() -> {
-            owners.add("key", "a");
-            CompletableFuture.runAsync(() -> owners.add("key", "b")).join();
-            owners.release("key", created.get(0));
-            owners.add("key", "c");
+            workers.add("key", "a");
+            CompletableFuture.runAsync(() -> workers.add("key", "b")).join();
+            workers.release("key", created.get(0));
+            workers.add("key", "c");
         });
 
         onLoop(() -> assertThat(taken).containsExactly("a", "b", "c"));
@@ -45,14 +45,14 @@ final class OwnersTest {
     }
 
     @Test
-    void aFormerOwnerDoesNotReleaseThePresentOne() {
+    void aFormerWorkerDoesNotReleaseThePresentOne() {
         onLoop(() -> {
-            owners.add("key", "a");
-            owners.release("key", created.get(0));
-            assertThat(owners.has("key")).isFalse();
-            owners.add("key", "b");
-            owners.release("key", created.get(0));
-            assertThat(owners.has("key")).isTrue();
+            workers.add("key", "a");
+            workers.release("key", created.get(0));
+            assertThat(workers.has("key")).isFalse();
+            workers.add("key", "b");
+            workers.release("key", created.get(0));
+            assertThat(workers.has("key")).isTrue();
         });
     }
 
@@ -60,7 +60,7 @@ final class OwnersTest {
         thread.submit(task).syncUninterruptibly();
     }
 
-    private final class Recorder extends Owners.Owner<String> {
+    private final class Recorder extends LoopWorkers.Worker<String> {
         Recorder() {
             super(new OwnerLoop(thread));
             created.add(this);
