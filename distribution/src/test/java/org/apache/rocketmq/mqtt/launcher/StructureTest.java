@@ -65,6 +65,31 @@ final class StructureTest {
         assertThat(uses).isEmpty();
     }
 
+    /** A reader can then understand each class of the delivery from those below it. */
+    @Test
+    void theClassesOfTheDeliveryUseEachOtherOnlyDownwards() throws Exception {
+        assertThat(inCycles(graphOf("mqtt-cs").uses("cs.deliver", "cs.deliver")))
+                // Plug-ins know both interfaces, and each has the other in its signatures.
+                .containsExactly(
+                        "cs.deliver.GroupMember uses cs.deliver.SharedGroup",
+                        "cs.deliver.SharedGroup uses cs.deliver.GroupMember");
+    }
+
+    /** Removes the uses at the top and at the bottom of the graph, until only cycles and the ways between them remain. */
+    private static List<String> inCycles(List<String> uses) {
+        List<List<String>> pairs = uses.stream()
+                .map(use -> List.of(use.split(" uses ")))
+                .filter(pair -> !pair.get(0).equals(pair.get(1)))
+                .toList();
+        List<String> users = pairs.stream().map(pair -> pair.get(0)).toList();
+        List<String> used = pairs.stream().map(pair -> pair.get(1)).toList();
+        List<String> inner = pairs.stream()
+                .filter(pair -> used.contains(pair.get(0)) && users.contains(pair.get(1)))
+                .map(pair -> String.join(" uses ", pair))
+                .toList();
+        return inner.size() == uses.size() ? inner : inCycles(inner);
+    }
+
     private static ClassGraph graphOf(String module) throws Exception {
         return ClassGraph.of(Path.of("..", module, "target", "classes"));
     }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>Only the earliest queue is asked for each message. The positions of the others are kept in a heap until they
  * {@linkplain #changed change}, so idle queues cost nothing. Event loop only; ends with the session.
  */
-final class BrokerMerge extends MessageSource {
+final class BrokerMerge extends QueueDelivery.Merge {
 
     /**
      * How long an unreadable queue delays the others if its broker has failed, or those behind a cut if its broker refuses
@@ -48,10 +48,9 @@ final class BrokerMerge extends MessageSource {
     private final DeliveryContext context;
     private final InflightWindow window;
     private final SourceScheduler sources;
-    final String broker;
 
     /** Null for a retry queue, which has no order. */
-    private final @Nullable SessionMerges merges;
+    private final @Nullable Session session;
 
     private final Collection<QueueDelivery> queues = new CompactSet<>();
 
@@ -76,9 +75,6 @@ final class BrokerMerge extends MessageSource {
     /** Whether one queue has waited for another one since the last message. */
     private boolean isWaiting;
 
-    /** The log position behind all messages that were sent. */
-    long sentEnd;
-
     /** The broker has indexed its log up to here. Only kept while a queue lacks its route. */
     private long indexedEnd;
 
@@ -100,17 +96,45 @@ final class BrokerMerge extends MessageSource {
     private boolean hasAdvanced;
     private @Nullable Future<?> timer;
 
+    /** What a merge needs to know of the rest of its session, above all of the other brokers. */
+    interface Session {
+        /** See {@link QueueDelivery.Merge#overlapping}. */
+        List<QueueDelivery> overlappingAt(String broker, SubscriptionTerms subscription, StoredMessage message);
+
+        /** The latest of the {@link LogCuts} that is not behind a log position; null if there is none. */
+        @Nullable
+        StartPoint cutBefore(String broker, long position);
+
+        /** Whether all subscriptions have passed the messages before a cut, at the other brokers that have not failed. */
+        boolean haveReachedElsewhere(String broker, StartPoint cut);
+
+        /** Stops waiting at a cut for the unreadable queues of the other brokers that refuse pulls. */
+        void giveUpRefusedBefore(String broker, StartPoint cut);
+
+        /** Creates the merges of the other brokers that are still being asked for a backlog. */
+        void openBacklogsElsewhere(String broker);
+
+        /** Whether another broker that can be read may have older messages of a backlog. */
+        boolean haveBacklogElsewhere(String broker, long storedAtMillis, boolean isLive);
+
+        /** Stops waiting for the backlogs of other brokers, which make no progress. */
+        void giveUpBacklogsElsewhere(String broker, long storedAtMillis);
+
+        /** A merge has had its turn, and others may have waited for it. */
+        void afterTurn(boolean hasDelivered);
+    }
+
     BrokerMerge(
             DeliveryContext context,
             InflightWindow window,
             SourceScheduler sources,
             String broker,
-            @Nullable SessionMerges merges) {
+            @Nullable Session session) {
+        super(broker);
         this.context = context;
         this.window = window;
         this.sources = sources;
-        this.broker = broker;
-        this.merges = merges;
+        this.session = session;
     }
 
     void add(QueueDelivery queue) {
@@ -118,7 +142,7 @@ final class BrokerMerge extends MessageSource {
         changed(queue);
     }
 
-    /** The position of a queue may have changed. It need not be told that a position has risen. */
+    @Override
     void changed(QueueDelivery queue) {
         if (queue != earliest) {
             byPosition.markOutdated(queue.entry);
@@ -126,7 +150,7 @@ final class BrokerMerge extends MessageSource {
         }
     }
 
-    /** A queue may have messages to deliver. */
+    @Override
     void ready() {
         sources.ready(this);
     }
@@ -141,14 +165,19 @@ final class BrokerMerge extends MessageSource {
         return !hasReached(Cursor.NONE);
     }
 
-    /** See {@link SourceScheduler#room}. */
+    @Override
     int room() {
         return sources.room();
     }
 
-    /** A queue has skipped messages, so the others do not wait for it in vain. */
+    @Override
     void advanced() {
         hasAdvanced = true;
+    }
+
+    @Override
+    List<QueueDelivery> overlapping(QueueDelivery queue, StoredMessage message) {
+        return session == null ? List.of() : session.overlappingAt(broker, queue.subscription, message);
     }
 
     /** The subscriptions have changed, and with them the QoS of messages. */
@@ -197,8 +226,8 @@ final class BrokerMerge extends MessageSource {
         if (!fetching.isEmpty()) {
             fetching.removeIf(queue -> !queue.isReading());
         }
-        if (merges != null) {
-            merges.afterTurn(delivered > 0);
+        if (session != null) {
+            session.afterTurn(delivered > 0);
         }
         return delivered;
     }
@@ -240,15 +269,23 @@ final class BrokerMerge extends MessageSource {
 
     private boolean waitsForOtherBrokers(QueueDelivery source, StoredMessage next) {
         awaitedCut = unreachedCutBefore(next.commitLogOffset());
-        if (isWindowFull || merges == null) {
+        if (isWindowFull || session == null) {
             return awaitedCut != null;
         }
         nextStoredAtMillis = next.storedAtMillis();
         isLive = context.loop.scheduler.nowMillis() - nextStoredAtMillis < BACKLOG_MILLIS
                 && !source.subscription.mayBeOfAbsence(next, broker);
         isStuck = false;
-        awaitsBacklog = awaitedCut == null && merges.haveBacklogElsewhere(broker, nextStoredAtMillis, isLive);
+        awaitsBacklog = awaitedCut == null && findBacklogElsewhere(session);
         return awaitedCut != null || awaitsBacklog;
+    }
+
+    /** Returns whether another broker may have a message that is older than the next one here. */
+    private boolean findBacklogElsewhere(Session all) {
+        if (!isLive) {
+            all.openBacklogsElsewhere(broker);
+        }
+        return all.haveBacklogElsewhere(broker, nextStoredAtMillis, isLive);
     }
 
     /** Whether a message of another broker must wait for this one. Live messages do not wait for each other. */
@@ -264,7 +301,7 @@ final class BrokerMerge extends MessageSource {
 
     /** The asking merge may have reached the cut in its present turn, and this one is told only after that turn. */
     private boolean waitsAtCut() {
-        return awaitedCut != null && merges != null && !merges.haveReachedElsewhere(broker, awaitedCut);
+        return awaitedCut != null && session != null && !session.haveReachedElsewhere(broker, awaitedCut);
     }
 
     void markStuck() {
@@ -274,11 +311,11 @@ final class BrokerMerge extends MessageSource {
 
     @SuppressWarnings("ReferenceEquality") // an equal cut only costs a second check
     private @Nullable StartPoint unreachedCutBefore(long position) {
-        StartPoint cut = merges == null ? null : merges.cutBefore(broker, position);
-        if (merges == null || cut == null || cut == passedCut) {
+        StartPoint cut = session == null ? null : session.cutBefore(broker, position);
+        if (session == null || cut == null || cut == passedCut) {
             return null;
         }
-        if (!merges.haveReachedElsewhere(broker, cut)) {
+        if (!session.haveReachedElsewhere(broker, cut)) {
             return cut;
         }
         passedCut = cut;
@@ -287,11 +324,11 @@ final class BrokerMerge extends MessageSource {
 
     void continueAfterOthers(boolean hasAnyDelivered) {
         hasAdvanced |= hasAnyDelivered && (awaitedCut != null || awaitsBacklog);
-        if (awaitsBacklog && merges != null && !merges.haveBacklogElsewhere(broker, nextStoredAtMillis, isLive)) {
+        if (awaitsBacklog && session != null && !findBacklogElsewhere(session)) {
             awaitsBacklog = false;
             ready();
         }
-        if (awaitedCut != null && merges != null && merges.haveReachedElsewhere(broker, awaitedCut)) {
+        if (awaitedCut != null && session != null && session.haveReachedElsewhere(broker, awaitedCut)) {
             awaitedCut = null;
             ready();
         }
@@ -317,7 +354,7 @@ final class BrokerMerge extends MessageSource {
 
     private List<QueueDelivery> unchecked() {
         return queues.stream()
-                .filter(each -> each.subscription.unroutedFrom(broker) < indexedEnd && each.subscription.watch != null)
+                .filter(each -> each.unroutedFrom() < indexedEnd && each.subscription.watch != null)
                 .limit(MAX_CHECKS)
                 .toList();
     }
@@ -359,6 +396,7 @@ final class BrokerMerge extends MessageSource {
         return earliest == null || earliest.nextPosition() >= position;
     }
 
+    @Override
     void setEarliest(QueueDelivery queue) {
         QueueDelivery before = earliest;
         earliest = queue;
@@ -445,10 +483,10 @@ final class BrokerMerge extends MessageSource {
             if (context.loop.queues.hasFailed(broker)) {
                 giveUpUnreadable();
             }
-            if (awaitedCut != null && merges != null) {
-                merges.giveUpRefusedBefore(broker, awaitedCut);
-            } else if (awaitsBacklog && merges != null) {
-                merges.giveUpBacklogsElsewhere(broker, nextStoredAtMillis);
+            if (awaitedCut != null && session != null) {
+                session.giveUpRefusedBefore(broker, awaitedCut);
+            } else if (awaitsBacklog && session != null) {
+                session.giveUpBacklogsElsewhere(broker, nextStoredAtMillis);
             }
         }
         if (isWaiting) {
@@ -479,7 +517,7 @@ final class BrokerMerge extends MessageSource {
         }
     }
 
-    /** The subscription has ended. */
+    @Override
     void remove(QueueDelivery queue) {
         earliest = earliest == queue ? null : earliest;
         queues.remove(queue);

@@ -38,7 +38,7 @@ final class DeliveryContext {
         this.owner = owner;
         this.receiver = receiver;
         this.writer = writer;
-        this.receipts = new ReceiptReporter(loop, receiver);
+        this.receipts = new ReceiptReporter(loop.queues, loop.receipts, receiver);
         this.output = new SessionOutput(loop, owner, outlet, receiver, writer, receipts);
         this.omissions = new Omissions(loop, outlet, receiver);
     }

@@ -52,9 +52,10 @@ public final class EventLoopDelivery {
     final MessageCache cache;
     final BacklogLimits limits;
     final SessionScheduler scheduler;
+    private final QueueWatch.Loop ofWatches;
     final Map<QueueName, QueueWatch> watches = new HashMap<>();
     /** Any thread adds to it; each watch at most once. */
-    final Queue<QueueWatch> changedWatches = new ConcurrentLinkedQueue<>();
+    private final Queue<QueueWatch> changedWatches = new ConcurrentLinkedQueue<>();
 
     /** Without replays, receipts and limits for backlogs. */
     public EventLoopDelivery(
@@ -125,6 +126,7 @@ public final class EventLoopDelivery {
         this.limits = limits;
         this.tracer = tracer;
         this.scheduler = new SessionScheduler(host, executor, stores.lease);
+        this.ofWatches = new QueueWatch.Loop(queues, executor, tasks, scheduler, changedWatches);
     }
 
     public Host host() {
@@ -160,7 +162,7 @@ public final class EventLoopDelivery {
         assert executor.inEventLoop();
         QueueWatch watch = watches.get(subscription.queue);
         if (watch == null) {
-            watch = new QueueWatch(subscription, this);
+            watch = new QueueWatch(subscription, ofWatches);
             watches.put(subscription.queue, watch);
         }
         subscription.watch = watch;

@@ -76,7 +76,7 @@ final class OfferedMessages {
     }
 
     void offer(QueueSubscription subscription, Offer offer) {
-        if (isFreeFor(subscription, offer) && subscription.takes(offer)) {
+        if (isFreeFor(subscription, offer) && subscription.takes(offer) && !overlaps(subscription, offer)) {
             send(subscription, offer);
         } else {
             sources.noteChange(); // later offers must not overtake this one
@@ -100,6 +100,11 @@ final class OfferedMessages {
                 && (offer.storedAt() < 0
                         ? merges.areAtEnd(offer.broker())
                         : hold == null && merges.isNext(subscription, offer.broker(), offer.storedAt()));
+    }
+
+    private boolean overlaps(QueueSubscription subscription, Offer offer) {
+        return !merges.overlapping(subscription, offer.message(), Long.MAX_VALUE, offer.broker())
+                .isEmpty();
     }
 
     private void send(QueueSubscription subscription, Offer offer) {
@@ -165,8 +170,7 @@ final class OfferedMessages {
         }
         sent.isRecorded = true;
         QueueSubscription subscription = sent.subscription;
-        BrokerMerge merge = merges.mergeOf(subscription, place.broker());
-        merge.sentEnd = Math.max(merge.sentEnd, place.position() + 1);
+        merges.mergeOf(subscription, place.broker()).sent(place.position());
         Delivery.Queued source = place.in(subscription.queue);
         if (sent.refusal != 0) {
             context.omissions.report(OmittedMessages.refused(source, sent.refusal));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -34,9 +35,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     private final DeliveryContext context;
     private final InflightWindow window;
-    final QueueSubscription subscription;
+    final SubscriptionTerms subscription;
     private final String broker;
-    private final BrokerMerge merge;
+    private final Merge merge;
     private final SentAhead sentAhead = new SentAhead();
 
     // These two belong to the merge.
@@ -81,7 +82,43 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         WINDOW_FULL
     }
 
-    QueueDelivery(DeliveryContext context, InflightWindow window, QueueSubscription subscription, BrokerMerge merge) {
+    /** Says when it is the turn of each of the session's queues at one broker: see {@link BrokerMerge}. */
+    abstract static class Merge extends MessageSource {
+        final String broker;
+
+        /** The log position behind all messages that were sent. */
+        long sentEnd;
+
+        Merge(String broker) {
+            this.broker = broker;
+        }
+
+        void sent(long position) {
+            sentEnd = Math.max(sentEnd, position + 1);
+        }
+
+        /** A queue may have messages to deliver. */
+        abstract void ready();
+
+        /** See {@link SourceScheduler#room}. */
+        abstract int room();
+
+        /** The position of a queue may have changed. The merge need not be told that a position has risen. */
+        abstract void changed(QueueDelivery queue);
+
+        /** A queue has skipped messages, so the others do not wait for it in vain. */
+        abstract void advanced();
+
+        abstract void setEarliest(QueueDelivery queue);
+
+        /** The other queues that have a message too, if the receiver is sent one copy for all [MQTT-3.3.5-1]. */
+        abstract List<QueueDelivery> overlapping(QueueDelivery queue, StoredMessage message);
+
+        /** The subscription has ended. */
+        abstract void remove(QueueDelivery queue);
+    }
+
+    QueueDelivery(DeliveryContext context, InflightWindow window, SubscriptionTerms subscription, Merge merge) {
         this.context = context;
         this.window = window;
         this.subscription = subscription;
@@ -221,8 +258,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     /** See {@link Cursor#nextPosition}. */
     long nextPosition() {
         long position = Math.min(
-                cursor == null ? Math.max(subscription.expectedFrom(broker), sentUpTo) : cursor.nextPosition(),
-                subscription.unroutedFrom(broker));
+                cursor == null ? Math.max(subscription.expectedFrom(broker, checkedTo), sentUpTo) : cursor.nextPosition(),
+                unroutedFrom());
         isUnreadable = isUnreadable && position != Cursor.NONE && peek() == null;
         return isUnreadable ? Cursor.NONE : position;
     }
@@ -234,8 +271,13 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                 && (cursor == null ? subscription.expectsMessages(broker) : cursor.nextPosition() != Cursor.NONE);
     }
 
+    /** See {@link SubscriptionTerms#unroutedFrom}. */
+    long unroutedFrom() {
+        return subscription.unroutedFrom(broker, checkedTo);
+    }
+
     boolean lacksRoute() {
-        return subscription.unroutedFrom(broker) != Cursor.NONE;
+        return unroutedFrom() != Cursor.NONE;
     }
 
     /** See {@link Cursor#indexedEnd}. */
@@ -321,12 +363,12 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                 .orElse(null);
     }
 
-    private List<QueueSubscription> overlapping(StoredMessage stored) {
-        return subscription.overlapping(stored.message(), stored.commitLogOffset(), broker);
+    private List<QueueDelivery> overlapping(StoredMessage stored) {
+        return merge.overlapping(this, stored);
     }
 
     /** [MQTT-3.8.4-6] */
-    private Qos qosOf(StoredMessage stored, List<QueueSubscription> others) {
+    private Qos qosOf(StoredMessage stored, List<QueueDelivery> others) {
         if (context.receiver.acknowledgesAll()) {
             return Qos.AT_LEAST_ONCE;
         }
@@ -334,29 +376,37 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             return Qos.EXACTLY_ONCE;
         }
         Qos granted = subscription.granted;
-        for (QueueSubscription other : others) {
-            granted = other.granted.level() > granted.level() ? other.granted : granted; // [MQTT-3.3.5-1]
+        for (QueueDelivery other : others) {
+            Qos ofOther = other.subscription.granted;
+            granted = ofOther.level() > granted.level() ? ofOther : granted; // [MQTT-3.3.5-1]
         }
         return stored.message().qos().min(granted);
     }
 
-    private boolean mayHaveSent(StoredMessage stored, List<QueueSubscription> others) {
+    private boolean mayHaveSent(StoredMessage stored, List<QueueDelivery> others) {
         return window.reserved != null
                 && window.reserved.isInherited()
                 && window.reserved.mayHaveSent(stored.message(), sourceOf(stored), queuesOf(others));
     }
 
-    private static List<QueueName> queuesOf(List<QueueSubscription> others) {
+    private static List<QueueName> queuesOf(List<QueueDelivery> others) {
         return others.isEmpty()
                 ? List.of()
-                : others.stream().map(other -> other.queue).toList();
+                : others.stream().map(QueueDelivery::queue).toList();
+    }
+
+    private List<SubscriptionOptions> optionsWith(List<QueueDelivery> others) {
+        return others.isEmpty()
+                ? subscription.options
+                : subscription.optionsWith(
+                        others.stream().map(other -> other.subscription).toList());
     }
 
     /** @param next the result of the last {@link #peek} */
     Result deliver(StoredMessage next) {
         Cursor source = Objects.requireNonNull(cursor);
         isUnreadable = false;
-        List<QueueSubscription> others = overlapping(next);
+        List<QueueDelivery> others = overlapping(next);
         if (!others.isEmpty() && isOnlyNamed(next)) {
             skip(next); // the filters that match deliver the one copy [MQTT-3.3.5-1]
             return Result.SKIPPED;
@@ -406,12 +456,11 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             window.reserved.sends(next.message(), sourceOf(next));
         }
         source.advance(next);
-        merge.sentEnd = Math.max(merge.sentEnd, next.commitLogOffset() + 1);
+        merge.sent(next.commitLogOffset());
         skipper = null;
         subscription.deliveredLive(next.message());
-        for (QueueSubscription other : others) {
-            other.deliveredLive(next.message());
-            QueueDelivery overlap = other.at(broker);
+        for (QueueDelivery overlap : others) {
+            overlap.subscription.deliveredLive(next.message());
             overlap.sentAlready(next.commitLogOffset());
             overlap.onMoved();
             if (passesTogether) {
@@ -472,10 +521,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         return context.writer.isStored() && !context.loop.sessions.storesSentAhead();
     }
 
-    private boolean leavesToOverlap(StoredMessage next, List<QueueSubscription> others) {
-        for (QueueSubscription other : others) {
-            QueueDelivery overlap = other.at(broker);
-            if (!other.isPaused() && overlap.peek() == null && overlap.nextPosition() <= next.commitLogOffset()) {
+    private boolean leavesToOverlap(StoredMessage next, List<QueueDelivery> others) {
+        for (QueueDelivery overlap : others) {
+            if (!overlap.subscription.isPaused() && overlap.peek() == null && overlap.nextPosition() <= next.commitLogOffset()) {
                 merge.setEarliest(overlap);
                 return true;
             }
@@ -490,7 +538,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         onMoved();
     }
 
-    private void send(StoredMessage stored, Qos qos, List<QueueSubscription> others, boolean mustWait) {
+    private void send(StoredMessage stored, Qos qos, List<QueueDelivery> others, boolean mustWait) {
         Delivery.Queued source = sourceOf(stored);
         boolean isRepeated = mayHaveSent(stored, others);
         Delivery reserved =
@@ -502,7 +550,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                 qos,
                 packetId,
                 source,
-                subscription.optionsWith(others),
+                optionsWith(others),
                 stored.storedAtMillis(),
                 Expiry.whileConnected(stored),
                 isRepeated,

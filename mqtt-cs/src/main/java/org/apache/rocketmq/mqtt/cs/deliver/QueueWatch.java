@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import java.util.concurrent.Executor;
+import java.util.Queue;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class QueueWatch implements QueueListener, Offer.Taker {
 
     private final QueueName name;
-    private final EventLoopDelivery loop;
+    private final Loop loop;
     /** Immutable while it has one element, as for most queues of a fleet. */
     private List<Subscriber> subscriptions = List.of();
 
@@ -43,6 +47,19 @@ final class QueueWatch implements QueueListener, Offer.Taker {
     private boolean awaitsChange;
 
     private volatile boolean takesOffers;
+
+    /**
+     * What the watches of one event loop share.
+     *
+     * @param tasks the same executor, but it drops the tasks that come after the end of the loop
+     * @param changed the watches that await {@link #applyChange}. Any thread adds to it; each watch at most once
+     */
+    record Loop(
+            LightQueues queues,
+            EventExecutor executor,
+            Executor tasks,
+            SessionScheduler scheduler,
+            Queue<QueueWatch> changed) {}
 
     /** One session's subscription to the queue. */
     abstract static class Subscriber {
@@ -83,7 +100,7 @@ final class QueueWatch implements QueueListener, Offer.Taker {
         abstract void changed();
     }
 
-    QueueWatch(Subscriber first, EventLoopDelivery loop) {
+    QueueWatch(Subscriber first, Loop loop) {
         this.name = first.queue;
         this.loop = loop;
         this.from = first.from;
@@ -208,7 +225,7 @@ final class QueueWatch implements QueueListener, Offer.Taker {
         if (reportsChange) {
             synchronized (this) { // no caller returns before the watch is among the changed ones
                 if (reportsChange) {
-                    loop.changedWatches.add(this);
+                    loop.changed.add(this);
                     reportsChange = false;
                 }
             }

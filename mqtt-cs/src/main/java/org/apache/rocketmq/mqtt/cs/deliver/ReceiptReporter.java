@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
 public final class ReceiptReporter {
     private static final Logger LOG = LoggerFactory.getLogger(ReceiptReporter.class);
 
-    private final EventLoopDelivery loop;
+    private final LightQueues queues;
+    private final Sink sink;
     private final Receiver receiver;
 
     /** Without their payloads, by packet id. Empty for a message of the last connection that was not read again yet. */
@@ -37,8 +39,9 @@ public final class ReceiptReporter {
         void report(ClientId client, Message message, Outcome outcome);
     }
 
-    ReceiptReporter(EventLoopDelivery loop, Receiver receiver) {
-        this.loop = loop;
+    ReceiptReporter(LightQueues queues, Sink sink, Receiver receiver) {
+        this.queues = queues;
+        this.sink = sink;
         this.receiver = receiver;
     }
 
@@ -89,7 +92,7 @@ public final class ReceiptReporter {
         if (known != null && known.isPresent()) {
             report(known.get(), outcome);
         } else if (known != null && delivery != null && delivery.source() instanceof Delivery.Queued queued) {
-            CompletionStage<?> unused = Stages.invoke(() -> loop.queues.read(queued))
+            CompletionStage<?> unused = Stages.invoke(() -> queues.read(queued))
                     .whenComplete((found, fault) -> {
                         if (fault == null) {
                             found.ifPresent(stored -> report(stored.message(), outcome));
@@ -109,7 +112,7 @@ public final class ReceiptReporter {
     /** Any thread. */
     void report(Message message, Outcome outcome) {
         if (isWanted(message)) {
-            loop.receipts.report(receiver.id(), withoutContent(message), outcome);
+            sink.report(receiver.id(), withoutContent(message), outcome);
         }
     }
 

@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 final class ResentOptions implements InflightResender.Options {
 
     private final Collection<QueueSubscription> subscriptions;
+    private final SessionMerges merges;
     private final Supplier<List<ReplaySource>> replays;
     private final SharedSubscriptions shared;
 
@@ -29,10 +30,12 @@ final class ResentOptions implements InflightResender.Options {
     /** @param subscriptions shows later changes */
     ResentOptions(
             Collection<QueueSubscription> subscriptions,
+            SessionMerges merges,
             Supplier<List<ReplaySource>> replays,
             SharedSubscriptions shared) {
         this.shared = shared;
         this.subscriptions = subscriptions;
+        this.merges = merges;
         this.replays = replays;
     }
 
@@ -71,7 +74,7 @@ final class ResentOptions implements InflightResender.Options {
         // the positions of a resumed session are behind its messages in flight
         return source.optionsWith(
                 delivery.source() instanceof Delivery.Queued queued
-                        ? source.overlapping(message, Long.MAX_VALUE, queued.broker())
+                        ? merges.overlapping(source, message, Long.MAX_VALUE, queued.broker())
                         : List.of());
     }
 }

@@ -44,7 +44,7 @@ final class RetainedQuery {
     /** Whether an earlier connection may have got some of the live messages. */
     boolean isResumed;
 
-    /** {@link QueueSubscription#passedWithRetain} when the last read began. */
+    /** {@link SubscriptionTerms#passedWithRetain} when the last read began. */
     private int passedBeforeRead;
 
     /** Whether a live message has overtaken a read. Then they wait for the further reads, until one fails. */

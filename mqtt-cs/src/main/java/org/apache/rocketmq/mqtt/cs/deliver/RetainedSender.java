@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
+import java.util.HashMap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -67,6 +69,9 @@ public final class RetainedSender extends MessageSource {
     private final StoredQueries stored;
     private final Queue<RetainedQuery> withPage = new SlimQueue<>();
     private final Queue<RetainedQuery> withoutPage = new SlimQueue<>();
+
+    /** The same queries by subscription, the oldest first. */
+    private final Map<QueueSubscription, List<RetainedQuery>> bySubscription = new HashMap<>(0);
 
     /** Those with pages that wait for their SUBACK. */
     private final Queue<Prefetch> prefetches = new SlimQueue<>();
@@ -243,15 +248,26 @@ public final class RetainedSender extends MessageSource {
         }
         hadQueries = true;
         context.meters.retainedQueries.up();
-        query.subscription.retainedQueries = Stream.concat(
-                        query.subscription.retainedQueries.stream(), Stream.of(query))
-                .toList();
+        setQueries(query.subscription, Ordered.with(queriesOf(query.subscription), query));
         (query.hasPage() ? withPage : withoutPage).add(query);
         sources.ready(this);
     }
 
+    private List<RetainedQuery> queriesOf(QueueSubscription subscription) {
+        return bySubscription.getOrDefault(subscription, List.of());
+    }
+
+    private void setQueries(QueueSubscription subscription, List<RetainedQuery> queries) {
+        subscription.hasRetainedQueries = !queries.isEmpty();
+        if (queries.isEmpty()) {
+            bySubscription.remove(subscription);
+        } else {
+            bySubscription.put(subscription, queries);
+        }
+    }
+
     private void removeOldest(QueueSubscription subscription) {
-        subscription.retainedQueries.stream()
+        queriesOf(subscription).stream()
                 .min(Comparator.comparing(RetainedQuery::hasPage))
                 .ifPresent(query -> {
                     context.meters.retainedNotRepeated.increment();
@@ -262,7 +278,7 @@ public final class RetainedSender extends MessageSource {
     /** How long the store has not answered; null unless messages of the subscription wait for it. */
     @Nullable
     Duration waitForStore(QueueSubscription subscription) {
-        return reading && unansweredSince != null && !subscription.retainedQueries.isEmpty()
+        return reading && unansweredSince != null && subscription.hasRetainedQueries
                 ? Duration.ofNanos(context.loop.executor.ticker().nanoTime() - unansweredSince)
                 : null;
     }
@@ -276,9 +292,9 @@ public final class RetainedSender extends MessageSource {
     }
 
     List<DeliveryMemory.RestOfList> unfinished(QueueSubscription subscription) {
-        return subscription.retainedQueries.isEmpty()
+        return !subscription.hasRetainedQueries
                 ? List.of()
-                : subscription.retainedQueries.stream().map(RetainedQuery::rest).toList();
+                : queriesOf(subscription).stream().map(RetainedQuery::rest).toList();
     }
 
     /** Continues the queries of a connection that has moved. */
@@ -330,7 +346,7 @@ public final class RetainedSender extends MessageSource {
     /** Ends all queries of a subscription. */
     void stop(QueueSubscription subscription) {
         stored.remove(subscription);
-        subscription.retainedQueries.forEach(this::remove);
+        queriesOf(subscription).forEach(this::remove);
         if (!withoutPage.isEmpty()) {
             sources.ready(this);
         }
@@ -351,9 +367,7 @@ public final class RetainedSender extends MessageSource {
         }
         if (withPage.remove(query) || withoutPage.remove(query)) {
             context.meters.retainedQueries.down();
-            query.subscription.retainedQueries = List.copyOf(query.subscription.retainedQueries.stream()
-                    .filter(each -> each != query)
-                    .toList());
+            setQueries(query.subscription, Ordered.without(queriesOf(query.subscription), query));
         }
         end(query);
     }

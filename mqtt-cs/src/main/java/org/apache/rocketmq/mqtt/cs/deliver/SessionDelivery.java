@@ -296,7 +296,7 @@ public final class SessionDelivery {
     }
 
     ResentOptions resentOptions() {
-        return new ResentOptions(subscriptions, () -> replays, shared);
+        return new ResentOptions(subscriptions, merges, () -> replays, shared);
     }
 
     /** Gets a share of a group's messages. {@link SharedGroup} must then give them to the result. */

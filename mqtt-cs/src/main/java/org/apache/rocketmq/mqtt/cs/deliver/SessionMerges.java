@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -18,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  * Makes one stream of the subscriptions of a session: each broker has a {@link BrokerMerge} that keeps their order, and a
  * message that several of them match is sent once. Event loop only; ends with the session.
  */
-final class SessionMerges {
+final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Session {
 
     private final DeliveryContext context;
     private final InflightWindow window;
     private final SourceScheduler sources;
     private final Runnable onNothingNew;
-    final BiConsumer<QueueSubscription, Offer> onOffer;
+    private final BiConsumer<QueueSubscription, Offer> onOffer;
 
     /** All subscriptions except that to the retry queue, whose messages have delays and no order. */
     private final Collection<QueueSubscription> subscriptions = new CompactSet<>();
@@ -65,8 +66,8 @@ final class SessionMerges {
         }
     }
 
-    /** To be called once for a subscription, when its filter is known. */
-    void addFilter(TopicFilter filter, QueueSubscription subscription) {
+    @Override
+    public void addFilter(TopicFilter filter, QueueSubscription subscription) {
         overlaps.add(filter, subscription);
     }
 
@@ -79,8 +80,8 @@ final class SessionMerges {
         mergeAgain();
     }
 
-    /** Begins to deliver the messages of a subscription at a broker. */
-    QueueDelivery open(QueueSubscription subscription, String broker) {
+    @Override
+    public QueueDelivery open(QueueSubscription subscription, String broker) {
         BrokerMerge merge = mergeOf(subscription, broker);
         QueueDelivery delivery = new QueueDelivery(context, window, subscription, merge);
         merge.add(delivery);
@@ -135,18 +136,37 @@ final class SessionMerges {
         return position > point.at(broker) ? point.with(broker, position) : point;
     }
 
-    void qosChanged() {
+    @Override
+    public void qosChanged() {
         merges.forEach(BrokerMerge::qosChanged);
     }
 
-    /** Messages may have waited for a queue that turns out to have none. */
-    void mergeAgain() {
+    @Override
+    public void mergeAgain() {
         merges.forEach(BrokerMerge::ready);
         onNothingNew.run();
     }
 
-    /** See {@link QueueSubscription#overlapping}. */
-    List<QueueSubscription> overlapping(QueueSubscription subscription, Message message, long position, String broker) {
+    @Override
+    public void offered(QueueSubscription subscription, Offer offer) {
+        onOffer.accept(subscription, offer);
+    }
+
+    @Override
+    public List<QueueDelivery> overlappingAt(String broker, SubscriptionTerms subscription, StoredMessage message) {
+        List<QueueSubscription> others =
+                overlapping(subscription, message.message(), message.commitLogOffset(), broker);
+        return others.isEmpty()
+                ? List.of()
+                : others.stream().map(other -> other.at(broker)).toList();
+    }
+
+    /**
+     * The other subscriptions that get a message, if the receiver is sent one copy for all of them [MQTT-3.3.5-1].
+     *
+     * @param position log position of the message; {@link Long#MAX_VALUE} to ignore where the subscriptions start
+     */
+    List<QueueSubscription> overlapping(SubscriptionTerms subscription, Message message, long position, String broker) {
         if (subscription.filter == null || !context.receiver.mergesOverlaps()) {
             return List.of();
         }
@@ -193,9 +213,9 @@ final class SessionMerges {
                 && !haveBacklogElsewhere(broker, Long.MAX_VALUE, true);
     }
 
-    /** Whether another broker that can be read may have older messages of a backlog. */
-    boolean haveBacklogElsewhere(String broker, long storedAtMillis, boolean isLive) {
-        if (!isLive && !knowsAllBacklogs) {
+    @Override
+    public void openBacklogsElsewhere(String broker) {
+        if (!knowsAllBacklogs) {
             knowsAllBacklogs = true;
             for (String other : context.loop.queues.recentPoint().marks().keySet()) {
                 if (!other.equals(broker)) {
@@ -206,6 +226,10 @@ final class SessionMerges {
                 }
             }
         }
+    }
+
+    @Override
+    public boolean haveBacklogElsewhere(String broker, long storedAtMillis, boolean isLive) {
         for (int i = 0; i < merges.size(); i++) {
             BrokerMerge other = merges.get(i);
             if (!other.broker.equals(broker)
@@ -223,16 +247,15 @@ final class SessionMerges {
                 && !context.loop.cuts.refusesPulls(broker);
     }
 
-    /** Stops waiting for the backlogs of other brokers, which make no progress. */
-    void giveUpBacklogsElsewhere(String broker, long storedAtMillis) {
+    @Override
+    public void giveUpBacklogsElsewhere(String broker, long storedAtMillis) {
         merges.stream()
                 .filter(other -> !other.broker.equals(broker) && other.mayHaveOlder(storedAtMillis, false))
                 .forEach(BrokerMerge::markStuck);
     }
 
-    /** The latest of the {@link LogCuts} that is not behind a log position; null if there is none. */
-    @Nullable
-    StartPoint cutBefore(String broker, long position) {
+    @Override
+    public @Nullable StartPoint cutBefore(String broker, long position) {
         List<StartPoint> cuts = context.loop.cuts.cuts();
         for (int i = cuts.size() - 1; i >= 0; i--) {
             Long mark = cuts.get(i).marks().get(broker);
@@ -243,16 +266,16 @@ final class SessionMerges {
         return null;
     }
 
-    /** Whether all subscriptions have passed the messages before a cut, at the other brokers that have not failed. */
-    boolean haveReachedElsewhere(String broker, StartPoint cut) {
+    @Override
+    public boolean haveReachedElsewhere(String broker, StartPoint cut) {
         return cut.marks().entrySet().stream()
                 .allMatch(end -> end.getKey().equals(broker)
                         || context.loop.queues.hasFailed(end.getKey())
                         || haveReached(end.getKey(), end.getValue()));
     }
 
-    /** Stops waiting at a cut for the unreadable queues of the other brokers that refuse pulls. */
-    void giveUpRefusedBefore(String broker, StartPoint cut) {
+    @Override
+    public void giveUpRefusedBefore(String broker, StartPoint cut) {
         cut.marks().forEach((other, mark) -> {
             if (!other.equals(broker) && context.loop.cuts.refusesPulls(other) && !haveReached(other, mark)) {
                 subscriptions.forEach(each -> each.at(other)); // it may have no merge yet
@@ -261,8 +284,8 @@ final class SessionMerges {
         });
     }
 
-    /** A merge has had its turn, and others may have waited for it. */
-    void afterTurn(boolean hasDelivered) {
+    @Override
+    public void afterTurn(boolean hasDelivered) {
         for (int i = 0; i < merges.size(); i++) {
             merges.get(i).continueAfterOthers(hasDelivered);
         }
