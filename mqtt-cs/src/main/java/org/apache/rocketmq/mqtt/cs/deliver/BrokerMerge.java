@@ -188,7 +188,8 @@ final class BrokerMerge extends QueueDelivery.Merge {
     @Override
     int deliver(int max) {
         InflightResender resender = window.resender();
-        if (resender != null && resender.holdsUp(this, broker, this::ready)) {
+        if (resender != null && resender.awaitsRead(broker)) {
+            resender.wakeAfterAttempt(this, this::ready);
             stopReason = StopReason.IDLE;
             return 0;
         }
@@ -204,7 +205,7 @@ final class BrokerMerge extends QueueDelivery.Merge {
                 stopReason = StopReason.IDLE;
                 break;
             }
-            StoredMessage next = next();
+            StoredMessage next = chooseNext();
             QueueDelivery source = earliest;
             QueueDelivery.Result result = next == null || source == null ? null : source.deliver(next);
             if (result == QueueDelivery.Result.LEFT_TO_OVERLAP) {
@@ -232,12 +233,12 @@ final class BrokerMerge extends QueueDelivery.Merge {
         return delivered;
     }
 
-    /** The next message of the {@link #earliest} queue; null if there is none, or it must wait. */
-    private @Nullable StoredMessage next() {
+    /** Finds the {@link #earliest} queue, and returns its next message; null if there is none, or it must wait. */
+    private @Nullable StoredMessage chooseNext() {
         while (true) {
             QueueDelivery first = earliest;
             StoredMessage next =
-                    first == null || (isWindowFull && positionOf(first) == Cursor.NONE) ? null : first.peek();
+                    first == null || (isWindowFull && positionOf(first) == Cursor.NONE) ? null : first.seekNext();
             // The other queues are looked at last, so that they know all that was announced before this message.
             context.loop.applyChanges();
             PositionHeap<QueueDelivery> others = update(isWindowFull);
@@ -245,7 +246,7 @@ final class BrokerMerge extends QueueDelivery.Merge {
             long limit = second == null ? Cursor.NONE : second.position();
             boolean isPaused = first != null && first.subscription.isPaused();
             if (first != null && next != null && next.commitLogOffset() <= limit && !isPaused) {
-                setWaiting(waitsForOtherBrokers(first, next)); // its timer finds a broker that has failed meanwhile
+                setWaiting(awaitOtherBrokers(first, next)); // its timer finds a broker that has failed meanwhile
                 return isWaiting ? null : next;
             }
             if (second != null && (first == null || limit < positionOf(first))) {
@@ -267,7 +268,8 @@ final class BrokerMerge extends QueueDelivery.Merge {
         }
     }
 
-    private boolean waitsForOtherBrokers(QueueDelivery source, StoredMessage next) {
+    /** Notes for which other brokers the next message must wait. Returns whether it waits. */
+    private boolean awaitOtherBrokers(QueueDelivery source, StoredMessage next) {
         awaitedCut = unreachedCutBefore(next.commitLogOffset());
         if (isWindowFull || session == null) {
             return awaitedCut != null;
@@ -344,7 +346,10 @@ final class BrokerMerge extends QueueDelivery.Merge {
         }
         List<QueueDelivery> due = unchecked();
         if (due.isEmpty()) {
-            queues.forEach(each -> indexedEnd = Math.max(indexedEnd, each.indexedEnd()));
+            for (QueueDelivery queue : queues) {
+                queue.readIfEarly();
+                indexedEnd = Math.max(indexedEnd, queue.indexedEnd());
+            }
             due = unchecked();
         }
         if (!due.isEmpty()) {

@@ -132,7 +132,7 @@ final class Cursor {
         return queue;
     }
 
-    /** The queue offset of the entry of the last {@link #peek}; the end of the window if that message is early. */
+    /** The queue offset of the entry of the last {@link #seekNext}; the end of the window if that message is early. */
     long offset() {
         return offset;
     }
@@ -205,7 +205,7 @@ final class Cursor {
     /** No message that the cursor has yet to return is before this log position; {@link #NONE} if it knows of none. */
     long nextPosition() {
         long unread = queue.unreadFrom();
-        StoredMessage next = peek();
+        StoredMessage next = seekNext();
         if (next != null && !isEarly) {
             return next.commitLogOffset();
         }
@@ -215,12 +215,16 @@ final class Cursor {
         return Math.min(Math.max(unread, lowestPosition()), next == null ? released : next.commitLogOffset());
     }
 
-    /** The log position behind the latest message that is known from the broker's index. The next one follows soon. */
-    long indexedEnd() {
-        StoredMessage next = queue.mayHaveEntriesOfOthers() ? peek() : null;
+    /** With buckets, a message stays early until a session needs its entry. Asks the queue to read the next one. */
+    void readIfEarly() {
+        StoredMessage next = queue.mayHaveEntriesOfOthers() ? seekNext() : null;
         if (next != null && isEarly) {
             expect(next);
         }
+    }
+
+    /** The log position behind the latest message that is known from the broker's index. */
+    long indexedEnd() {
         MessageWindow window = queue.window();
         return 1 + (window.size() == 0 ? seenNext : window.get(window.end() - 1).commitLogOffset());
     }
@@ -229,7 +233,7 @@ final class Cursor {
         return Math.max(startPosition, sentUpTo);
     }
 
-    /** Whether the queue may have another message behind that of the last {@link #peek}. */
+    /** Whether the queue may have another message behind that of the last {@link #seekNext}. */
     boolean mayHaveFurther() {
         MessageWindow window = queue.window();
         return behind
@@ -244,9 +248,14 @@ final class Cursor {
         return queue.latestAtMostOnce() >= lowest ? nextPosition() : Math.max(unread, lowest);
     }
 
-    /** The next message; null if there is none, or if it {@linkplain #needsFetch must be fetched} or is being read. */
+    /**
+     * Moves the cursor to its next message, past those that were sent already or are for others. It never passes a
+     * message that the session has yet to get, so each method that speaks of the next message may call it first.
+     *
+     * @return null if there is no next message, or if it {@linkplain #needsFetch must be fetched} or is being read
+     */
     @Nullable
-    StoredMessage peek() {
+    StoredMessage seekNext() {
         isEarly = false;
         released = NONE;
         locateIfNew();
@@ -315,12 +324,12 @@ final class Cursor {
         }
     }
 
-    /** Whether the last {@link #peek} returned a message that was not read from the broker yet. */
+    /** Whether the last {@link #seekNext} returned a message that was not read from the broker yet. */
     boolean isEarly() {
         return isEarly;
     }
 
-    /** Passes the message of the last {@link #peek}. */
+    /** Passes the message of the last {@link #seekNext}. */
     void advance(StoredMessage message) {
         lastMessageSize = message.message().weight();
         if (isEarly) {
@@ -437,14 +446,14 @@ final class Cursor {
                 State.UNLOCATED);
     }
 
-    /** Whether the last {@link #peek} returned nothing because the cursor is behind the window. */
+    /** Whether the last {@link #seekNext} returned nothing because the cursor is behind the window. */
     boolean needsFetch() {
         return state == State.LOCATED && behind && slice == null;
     }
 
-    /** Like {@link #needsFetch}, but looks again: the window may have changed since the last {@link #peek}. */
+    /** Like {@link #needsFetch}, but looks again: the window may have changed since the last {@link #seekNext}. */
     boolean stillNeedsFetch() {
-        return needsFetch() && peek() == null && needsFetch();
+        return needsFetch() && seekNext() == null && needsFetch();
     }
 
     /** Whether the log position of the next message is known, although the message may have to be fetched. */

@@ -214,16 +214,13 @@ final class InflightResender {
         return onFirstAttempt != null && (reads > 0 || probe != null);
     }
 
-    /** Whether new messages must wait for earlier ones of their broker [MQTT-4.6.0-5]. Then it wakes their source. */
-    boolean holdsUp(MessageSource source, String broker, Runnable wake) {
-        boolean mustWait = awaitsRead(broker);
-        if (mustWait) {
-            heldUp.put(source, wake);
-        }
-        return mustWait;
+    /** Wakes a source once, after the next attempt to send the messages. */
+    void wakeAfterAttempt(MessageSource source, Runnable wake) {
+        heldUp.put(source, wake);
     }
 
-    private boolean awaitsRead(String broker) {
+    /** Whether new messages of a broker must wait for earlier ones that cannot be read yet [MQTT-4.6.0-5]. */
+    boolean awaitsRead(String broker) {
         return unreadAt.contains(broker) && !pending.isEmpty();
     }
 
@@ -241,7 +238,7 @@ final class InflightResender {
         } else if ((waitsForWindow || waitsForOutlet) && !sending && !context.isClosed()) {
             sendRead();
         } else if (!sending) {
-            pending.removeIf(this::isAcknowledged);
+            pending.removeIf(this::forgetIfAcknowledged);
         }
     }
 
@@ -275,7 +272,7 @@ final class InflightResender {
         do {
             waitsForWindow = false;
             waitsForOutlet = false;
-            pending.removeIf(this::isAcknowledged);
+            pending.removeIf(this::forgetIfAcknowledged);
             for (Delivery delivery : List.copyOf(pending)) {
                 Optional<Found> message = found.get(delivery.packetId()); // null if it could not be read
                 boolean mustWait = delivery.source() instanceof Delivery.Queued queued && awaitsRead(queued.broker());
@@ -341,7 +338,7 @@ final class InflightResender {
     }
 
     /** The client may acknowledge what it received on its last connection. */
-    private boolean isAcknowledged(Delivery delivery) {
+    private boolean forgetIfAcknowledged(Delivery delivery) {
         boolean isAcknowledged = !inflight.isUnchanged(delivery);
         if (isAcknowledged) {
             forget(delivery);

@@ -185,7 +185,7 @@ final class InflightWindow {
     @Nullable
     Delivery addIfReserved(Message message, Delivery.Queued source, List<QueueName> overlaps) {
         ReservedId id = message.serial() == null ? reserved : reserved();
-        if (id == null || !id.isFor(message, source, overlaps)) {
+        if (id == null || !id.assignTo(message, source, overlaps)) {
             return null;
         }
         useAllowance(1);

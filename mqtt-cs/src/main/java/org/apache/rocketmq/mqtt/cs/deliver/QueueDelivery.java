@@ -204,7 +204,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     public void onReady() {
         if (merge.stopReason != MessageSource.StopReason.IDLE) {
             // A session that must wait still passes the messages that it got from memory: they are no backlog.
-            StoredMessage unused = peek();
+            passSent();
         }
         changed();
         merge.ready();
@@ -260,7 +260,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         long position = Math.min(
                 cursor == null ? Math.max(subscription.expectedFrom(broker, checkedTo), sentUpTo) : cursor.nextPosition(),
                 unroutedFrom());
-        isUnreadable = isUnreadable && position != Cursor.NONE && peek() == null;
+        isUnreadable = isUnreadable && position != Cursor.NONE && seekNext() == null;
         return isUnreadable ? Cursor.NONE : position;
     }
 
@@ -280,19 +280,34 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         return unroutedFrom() != Cursor.NONE;
     }
 
+    /** See {@link Cursor#readIfEarly}. */
+    void readIfEarly() {
+        if (cursor != null) {
+            cursor.readIfEarly();
+        }
+    }
+
     /** See {@link Cursor#indexedEnd}. */
     long indexedEnd() {
         return cursor == null ? 0 : cursor.indexedEnd();
     }
 
+    /** See {@link Cursor#seekNext}. */
     @Nullable
-    StoredMessage peek() {
-        return cursor == null ? null : cursor.peek();
+    StoredMessage seekNext() {
+        return cursor == null ? null : cursor.seekNext();
+    }
+
+    /** Moves the position behind the next messages of the queue, as far as they were sent already. */
+    private void passSent() {
+        if (cursor != null) {
+            cursor.seekNext();
+        }
     }
 
     /** The other queues stop waiting for this one until it has a message. Returns false if it has one, or expects none. */
     boolean giveUpWaiting() {
-        boolean awaitsItsTurn = peek() != null || (cursor != null && (cursor.needsFetch() || cursor.isSkipping()));
+        boolean awaitsItsTurn = seekNext() != null || (cursor != null && (cursor.needsFetch() || cursor.isSkipping()));
         boolean isStuck = !awaitsItsTurn && nextPosition() != Cursor.NONE;
         isUnreadable |= isStuck;
         return isStuck;
@@ -300,7 +315,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     /** Whether the next message needs room in the in-flight window, or must be fetched and may need it. */
     boolean needsWindow() {
-        StoredMessage next = peek();
+        StoredMessage next = seekNext();
         return next == null
                 ? cursor != null && cursor.needsFetch() && subscription.granted != Qos.AT_MOST_ONCE
                 : qosOf(next, overlapping(next)) != Qos.AT_MOST_ONCE;
@@ -402,7 +417,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                         others.stream().map(other -> other.subscription).toList());
     }
 
-    /** @param next the result of the last {@link #peek} */
+    /** @param next the result of the last {@link #seekNext} */
     Result deliver(StoredMessage next) {
         Cursor source = Objects.requireNonNull(cursor);
         isUnreadable = false;
@@ -419,7 +434,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (omission == null
                 && subscription.isOrdered
                 && context.loop.limits.keepsNewest(next.message().topic())) {
-            if (mustLookAhead(source, next, qos)) {
+            lookAhead(source, next, qos);
+            if (trimmer != null && trimmer.isReading()) {
                 return Result.DELAYED;
             }
             omission = trimmer == null ? null : trimmer.omission(next);
@@ -431,23 +447,29 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (subscription.isEnding && qos == Qos.EXACTLY_ONCE) {
             return Result.DELAYED; // it would be recorded after the end, and follow the UNSUBACK
         }
-        if (isRetry(next) && copies().mustWait(next, subscription.mayBeOfAbsence(next, broker))) {
-            return Result.DELAYED;
-        }
-        if (isRetry(next) && copies().isAcknowledged(next)) {
-            context.meters.acknowledgedCopies.increment();
-            skip(next);
-            return Result.SKIPPED;
+        if (isRetry(next)) {
+            copies().startDelay(next, subscription.mayBeOfAbsence(next, broker));
+            if (copies().isDelayed()) {
+                return Result.DELAYED;
+            }
+            if (copies().take(next)) {
+                context.meters.acknowledgedCopies.increment();
+                skip(next);
+                return Result.SKIPPED;
+            }
         }
         if (qos != Qos.AT_MOST_ONCE && merge.room() == 0) {
             return Result.WINDOW_FULL;
         }
         boolean passesTogether = qos == Qos.EXACTLY_ONCE && !others.isEmpty() && storesOnlyPositions();
-        if (passesTogether && leavesToOverlap(next, others)) {
+        QueueDelivery unread = passesTogether ? firstWithout(next, others) : null;
+        if (unread != null) {
+            merge.setEarliest(unread);
             return Result.LEFT_TO_OVERLAP;
         }
         boolean mustWait = window.mustWaitAhead(qos, queue());
-        if (mustWait && qos == Qos.AT_MOST_ONCE && window.ahead().holdsUp(merge, merge::ready)) {
+        if (mustWait && qos == Qos.AT_MOST_ONCE && window.ahead().isFullOfAtMostOnce()) {
+            window.ahead().wakeAfterSend(merge, merge::ready);
             return Result.DELAYED;
         }
         if (source.isEarly()) {
@@ -464,7 +486,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             overlap.sentAlready(next.commitLogOffset());
             overlap.onMoved();
             if (passesTogether) {
-                StoredMessage unused = overlap.peek(); // moves its position behind the message
+                overlap.passSent();
             }
         }
         send(next, qos, others, mustWait);
@@ -481,7 +503,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     /** Looks only when the message could be sent. A subscriber that takes its messages in time loses none. */
-    private boolean mustLookAhead(Cursor source, StoredMessage next, Qos qos) {
+    private void lookAhead(Cursor source, StoredMessage next, Qos qos) {
         boolean hasWaited = subscription.mayBeOfAbsence(next, broker)
                 || context.loop.host.millis() - next.storedAtMillis() >= Expiry.GRACE_MILLIS;
         if (hasWaited && (qos == Qos.AT_MOST_ONCE || merge.room() > 0)) {
@@ -491,7 +513,6 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             }
             trimmer.lookBehind(next);
         }
-        return trimmer != null && trimmer.isReading();
     }
 
     /** Whether the receiver would get a later message of the queue, unless a still later one displaces it. */
@@ -521,17 +542,17 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         return context.writer.isStored() && !context.loop.sessions.storesSentAhead();
     }
 
-    private boolean leavesToOverlap(StoredMessage next, List<QueueDelivery> others) {
+    /** The first overlapping queue that has yet to read a message; null if there is none. */
+    private static @Nullable QueueDelivery firstWithout(StoredMessage next, List<QueueDelivery> others) {
         for (QueueDelivery overlap : others) {
-            if (!overlap.subscription.isPaused() && overlap.peek() == null && overlap.nextPosition() <= next.commitLogOffset()) {
-                merge.setEarliest(overlap);
-                return true;
+            if (!overlap.subscription.isPaused() && overlap.seekNext() == null && overlap.nextPosition() <= next.commitLogOffset()) {
+                return overlap;
             }
         }
-        return false;
+        return null;
     }
 
-    /** Passes the result of the last {@link #peek}, also for the next connection. */
+    /** Passes the result of the last {@link #seekNext}, also for the next connection. */
     void skip(StoredMessage next) {
         Objects.requireNonNull(cursor).advance(next);
         subscription.passed(next.message());
@@ -574,7 +595,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             context.meters.acknowledgedCopies.add(unwanted.size());
             unwanted.forEach(this::sentAlready);
             onMoved();
-            StoredMessage unused = peek(); // moves the position behind those that are next
+            passSent();
             onReady();
         }
     }
@@ -608,7 +629,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                     omissions == null ? new OmissionReporter(context.loop.host, context.omissions, this) : omissions;
             omissions.report(message, why, source.isEarly());
         }
-        boolean unused = isRetry(message) && copies().isAcknowledged(message); // the copy has been read
+        if (isRetry(message)) {
+            copies().take(message);
+        }
         source.advance(message);
         if (subscription.isOrdered
                 && BacklogSkipper.covers(why)

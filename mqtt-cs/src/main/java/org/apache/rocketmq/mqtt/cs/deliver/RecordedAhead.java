@@ -107,13 +107,14 @@ final class RecordedAhead {
         return false;
     }
 
-    /** Whether a further message of QoS 0 must stay in its queue. Then it wakes the source when that changes. */
-    boolean holdsUp(MessageSource source, Runnable wake) {
-        boolean isFull = atMostOnce >= context.receiver.window();
-        if (isFull) {
-            heldUp.put(source, wake);
-        }
-        return isFull;
+    /** Whether a further message of QoS 0 must stay in its queue. */
+    boolean isFullOfAtMostOnce() {
+        return atMostOnce >= context.receiver.window();
+    }
+
+    /** Wakes a source once, when waiting messages have been sent. */
+    void wakeAfterSend(MessageSource source, Runnable wake) {
+        heldUp.put(source, wake);
     }
 
     boolean hasAtMostOnce() {

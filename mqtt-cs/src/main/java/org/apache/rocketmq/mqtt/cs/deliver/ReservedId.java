@@ -150,7 +150,7 @@ final class ReservedId {
      * A message is about to be sent with QoS 2. Returns whether it gets the reserved id. A new reservation serves one
      * subscription only, so that no other has to be read before it can end.
      */
-    boolean isFor(Message message, Delivery.Queued source, List<QueueName> overlaps) {
+    boolean assignTo(Message message, Delivery.Queued source, List<QueueName> overlaps) {
         boolean isOwner = isOwner(message, source, overlaps)
                 && (inheritedAfter != null || (isWritten && overlaps.isEmpty() && isAllowed.getAsBoolean()));
         Serial serial = overlaps.isEmpty() ? message.serial() : null;

@@ -31,7 +31,7 @@ final class RetriedCopies {
 
     private long knownUpTo;
     private long delayedOffset = -1;
-    private long checkedOffset = -1;
+    private long takenOffset = -1;
     private @Nullable Future<?> delay;
 
     /** @param onDue called when a delay has passed */
@@ -69,8 +69,12 @@ final class RetriedCopies {
         return unwanted;
     }
 
-    /** @param isOld whether the copy is from before the client connected again: then it has no delay of its own */
-    boolean mustWait(StoredMessage copy, boolean isOld) {
+    /**
+     * Starts the delay of the copy whose turn it is, unless that delay has begun.
+     *
+     * @param isOld whether the copy is from before the client connected again: then it has no delay of its own
+     */
+    void startDelay(StoredMessage copy, boolean isOld) {
         if (delayedOffset != copy.offset()) {
             delayedOffset = copy.offset();
             cancelDelay(); // that of a copy which was skipped
@@ -79,6 +83,9 @@ final class RetriedCopies {
         if (delay == null) {
             waitFor(retries.catchUpDelay());
         }
+    }
+
+    boolean isDelayed() {
         return delay != null;
     }
 
@@ -91,11 +98,14 @@ final class RetriedCopies {
         }
     }
 
-    /** Whether the client has acknowledged the message of a copy. A full window brings it here again: false then. */
-    boolean isAcknowledged(StoredMessage copy) {
-        boolean isChecked = checkedOffset == copy.offset();
-        checkedOffset = copy.offset();
-        return !isChecked && retries.isAcknowledged(copy);
+    /**
+     * Takes a copy off those that the session expects, and returns whether the client has acknowledged its message. A
+     * full window brings the same copy here again: that call takes nothing, and returns false.
+     */
+    boolean take(StoredMessage copy) {
+        boolean isTaken = takenOffset == copy.offset();
+        takenOffset = copy.offset();
+        return !isTaken && retries.take(copy);
     }
 
     void cancelDelay() {

@@ -272,17 +272,17 @@ final class RetryQueue {
         lateAckListeners.add(listener);
     }
 
-    /** Like {@link #isAcknowledged}, but without an effect. */
+    /** Whether the client has acknowledged the message of a copy. */
     boolean isUnwanted(Fingerprint copy) {
         Copies its = copies.get(copy);
         return its != null && its.unwanted() > 0;
     }
 
     /**
-     * Whether the client has acknowledged the message of this copy. To be called once for each copy that the retry
-     * queue returns.
+     * Forgets a copy, and returns whether the client has acknowledged its message. To be called once for each copy that
+     * the retry queue returns.
      */
-    boolean isAcknowledged(StoredMessage copy) {
+    boolean take(StoredMessage copy) {
         if (copies.isEmpty()) {
             return false; // the copy is from an earlier connection
         }
