@@ -19,8 +19,8 @@ final class QueueLength extends QueueReader {
     private static final int WINDOW = 1_024;
     private static final long FETCH_BYTES = 1 << 20;
 
-    /** A run has at most this part of the messages, which limits both the memory and the error after an omission. */
-    private static final int RUNS = 256;
+    /** A segment has at most this part of the messages, which limits both the memory and the error after an omission. */
+    private static final int SEGMENTS = 256;
 
     private final Runnable onGrowth;
     private final Map<String, AtBroker> brokers = new TreeMap<>();
@@ -29,14 +29,14 @@ final class QueueLength extends QueueReader {
 
     private static final class AtBroker {
         /** The oldest first. */
-        final ArrayDeque<Run> runs = new ArrayDeque<>();
+        final ArrayDeque<Segment> segments = new ArrayDeque<>();
 
         /** The log position of the last message that the session has taken. */
         long takenUpTo = -1;
     }
 
     /** Consecutive messages. The session may omit some, so only their log positions tell when all are gone. */
-    private static final class Run {
+    private static final class Segment {
         long lastPosition;
         long messages;
         long bytes;
@@ -61,12 +61,12 @@ final class QueueLength extends QueueReader {
         Delivery.Queued source = (Delivery.Queued) outgoing.source();
         AtBroker at = at(source.broker());
         if (source.place() > at.takenUpTo && content.includes(outgoing)) {
-            if (at.runs.isEmpty() || at.runs.getLast().messages > messages / RUNS) {
-                at.runs.add(new Run());
+            if (at.segments.isEmpty() || at.segments.getLast().messages > messages / SEGMENTS) {
+                at.segments.add(new Segment());
             }
-            Run run = at.runs.getLast();
-            run.lastPosition = Math.max(run.lastPosition, source.place());
-            change(run, 1, outgoing.message().payload().size());
+            Segment segment = at.segments.getLast();
+            segment.lastPosition = Math.max(segment.lastPosition, source.place());
+            change(segment, 1, outgoing.message().payload().size());
         }
         delivery.pubComp(outgoing.packetId());
     }
@@ -75,9 +75,9 @@ final class QueueLength extends QueueReader {
         return brokers.computeIfAbsent(broker, first -> new AtBroker());
     }
 
-    private void change(Run run, long moreMessages, long moreBytes) {
-        run.messages += moreMessages;
-        run.bytes += moreBytes;
+    private void change(Segment segment, long moreMessages, long moreBytes) {
+        segment.messages += moreMessages;
+        segment.bytes += moreBytes;
         messages += moreMessages;
         bytes += moreBytes;
     }
@@ -85,20 +85,20 @@ final class QueueLength extends QueueReader {
     /** The session has taken a message for the first time. */
     void taken(Delivery.Queued source, int size) {
         AtBroker at = at(source.broker());
-        boolean wasCounted = !at.runs.isEmpty() && at.runs.getLast().lastPosition >= source.place();
+        boolean wasCounted = !at.segments.isEmpty() && at.segments.getLast().lastPosition >= source.place();
         passed(at, source.place() - 1);
-        if (wasCounted && !at.runs.isEmpty()) {
-            Run run = at.runs.getFirst();
-            change(run, -Math.min(1, run.messages), -Math.min(size, run.bytes));
+        if (wasCounted && !at.segments.isEmpty()) {
+            Segment segment = at.segments.getFirst();
+            change(segment, -Math.min(1, segment.messages), -Math.min(size, segment.bytes));
         }
         passed(at, source.place());
     }
 
     private void passed(AtBroker at, long position) {
         at.takenUpTo = Math.max(at.takenUpTo, position);
-        while (!at.runs.isEmpty() && at.runs.getFirst().lastPosition <= position) {
-            Run run = at.runs.remove();
-            change(run, -run.messages, -run.bytes);
+        while (!at.segments.isEmpty() && at.segments.getFirst().lastPosition <= position) {
+            Segment segment = at.segments.remove();
+            change(segment, -segment.messages, -segment.bytes);
         }
     }
 
@@ -110,8 +110,8 @@ final class QueueLength extends QueueReader {
     List<String> brokers(Predicate<StartPoint> hasPassed) {
         List<String> found = new ArrayList<>(1);
         brokers.forEach((broker, at) -> {
-            if (!at.runs.isEmpty()) {
-                long last = at.runs.getLast().lastPosition;
+            if (!at.segments.isEmpty()) {
+                long last = at.segments.getLast().lastPosition;
                 if (hasPassed.test(new StartPoint(Map.of(broker, last + 1)))) {
                     passed(at, last);
                 } else {

@@ -45,7 +45,7 @@ public final class GroupDispatcher {
     private final Set<PendingMessage> refused = new TreeSet<>(Comparator.comparingLong(pending -> pending.number));
 
     /** The members that have unfinished messages of a key, in an ordered group. */
-    private final Map<String, Owner> owners = new HashMap<>();
+    private final Map<String, KeyAssignment> assignments = new HashMap<>();
 
     /** The members that are not stopped. Replaced at each change. */
     private List<MemberState> open = List.of();
@@ -87,11 +87,12 @@ public final class GroupDispatcher {
         void setWritable(boolean writable);
     }
 
-    private static final class Owner {
+    /** The member that gets the messages of an ordering key, and how many of them are unfinished. */
+    private static final class KeyAssignment {
         MemberState holder;
         int messages;
 
-        Owner(MemberState state) {
+        KeyAssignment(MemberState state) {
             this.holder = state;
         }
     }
@@ -308,9 +309,9 @@ public final class GroupDispatcher {
         if (state != null) {
             pending.holder = null;
             state.remove(pending);
-            Owner owner = pending.key == null ? null : owners.get(pending.key);
-            if (owner != null && --owner.messages == 0) {
-                owners.remove(pending.key);
+            KeyAssignment assignment = pending.key == null ? null : assignments.get(pending.key);
+            if (assignment != null && --assignment.messages == 0) {
+                assignments.remove(pending.key);
             }
             pending.key = null;
         }
@@ -510,10 +511,10 @@ public final class GroupDispatcher {
     private @Nullable MemberState choose(PendingMessage pending, @Nullable String key) {
         List<MemberState> possible = pending.avoidsMembers() ? possibleMembers(pending) : preferred(eligible);
 
-        Owner owner = key == null ? null : owners.get(key);
-        if (owner != null) {
-            boolean isPossible = !pending.avoidsMembers() || possible.contains(owner.holder);
-            return owner.holder.hasRoom() && isPossible ? owner.holder : null;
+        KeyAssignment assignment = key == null ? null : assignments.get(key);
+        if (assignment != null) {
+            boolean isPossible = !pending.avoidsMembers() || possible.contains(assignment.holder);
+            return assignment.holder.hasRoom() && isPossible ? assignment.holder : null;
         }
         return possible.isEmpty() ? null : chooser.choose(possible, pending.message.head());
     }
@@ -542,9 +543,9 @@ public final class GroupDispatcher {
         state.add(pending);
         pending.key = key;
         if (key != null) {
-            Owner owner = owners.computeIfAbsent(key, first -> new Owner(state));
-            owner.holder = state;
-            owner.messages++;
+            KeyAssignment assignment = assignments.computeIfAbsent(key, first -> new KeyAssignment(state));
+            assignment.holder = state;
+            assignment.messages++;
         }
     }
 
