@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.cs.deliver.position.StartPoints;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import java.util.Collection;
 import java.util.List;
@@ -123,9 +124,7 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
 
     /** An earlier connection has reached this position in one of the queues. */
     void sentEarlier(StartPoint position) {
-        StartPoint known = sentEarlier;
-        sentEarlier = position; // most sessions need no object of their own
-        known.marks().forEach(this::sentEarlier);
+        sentEarlier = StartPoints.later(position, sentEarlier);
     }
 
     void sentEarlier(String broker, long end) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
+import org.apache.rocketmq.mqtt.cs.deliver.position.StartPoints;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -401,7 +402,7 @@ final class QueueSession extends GroupSession {
 
     /** A start point may lie before a message that this gateway is storing, and so before confirmed ones of others. */
     private CompletionStage<StartPoint> now(TopicFilter filter) {
-        return whileReading(queues.startPoint(filter)).thenApply(point -> later(point, queues.recentPoint()));
+        return whileReading(queues.startPoint(filter)).thenApply(point -> StartPoints.later(point, queues.recentPoint()));
     }
 
     private <T> CompletionStage<T> whileReading(CompletionStage<T> stage) {
@@ -489,13 +490,7 @@ final class QueueSession extends GroupSession {
 
     /** The point is old for a broker that did not answer. */
     private static StartPoint notBefore(QueueSubscription subscription, StartPoint point) {
-        return later(point, subscription.position().next());
-    }
-
-    private static StartPoint later(StartPoint one, StartPoint other) {
-        Map<String, Long> latest = new LinkedHashMap<>(one.marks());
-        other.marks().forEach((broker, at) -> latest.merge(broker, at, Math::max));
-        return new StartPoint(latest);
+        return StartPoints.later(point, subscription.position().next());
     }
 
     CompletionStage<Void> delete() {
