@@ -5,6 +5,8 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.pubComp;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubRec;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
+import java.util.Map;
 import java.time.Duration;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
@@ -219,6 +221,115 @@ final class ReservedIdTest {
 
         assertThat(received()).containsExactly("PUBREL 3");
         assertThat(SessionField.RESERVED_ID.isIn(state())).isFalse();
+    }
+
+    @Test
+    void aChangeOfTheQosWithdrawsTheReservation_MQTT_3_8_4_6() {
+        client.send(Bytes.subscribe(2, "a", 1));
+
+        assertThat(SessionField.RESERVED_ID.isIn(state())).isFalse();
+    }
+
+    @Test
+    void anUnsubscribeWithdrawsTheReservation() {
+        client.send(Bytes.unsubscribe(2, "a"));
+        gateway.pass(Duration.ofSeconds(2));
+
+        assertThat(SessionField.RESERVED_ID.isIn(state())).isFalse();
+    }
+
+    @Test
+    void aPubRecAfterAChangeOfTheQosReservesNothing() {
+        gateway.store(message(2));
+        client.send(Bytes.subscribe(2, "a", 1));
+        Map<String, Long> before = SessionField.RESERVED_ID.valuesIn(state());
+
+        client.send(pubRec(3));
+
+        assertThat(SessionField.RESERVED_ID.valuesIn(state())).isEqualTo(before);
+    }
+
+    @Test
+    void anotherSeriesReplacesTheReservationOnlyWithItsSecondMessage() {
+        Map<String, Long> before = SessionField.RESERVED_ID.valuesIn(state());
+        gateway.store(message(0).withSerial(new Serial("2-0", 0)));
+        client.send(pubRec(4));
+        client.send(pubComp(4));
+        assertThat(SessionField.RESERVED_ID.valuesIn(state())).isEqualTo(before);
+
+        gateway.store(message(1).withSerial(new Serial("2-0", 1)));
+        client.send(pubRec(5));
+
+        assertThat(SessionField.RESERVED_ID.valuesIn(state())).hasSize(1).isNotEqualTo(before);
+    }
+
+    @Test
+    void aMessageThatWasRecordedEndsItsReservationAfterACrash() {
+        gateway.store(message(2));
+        gateway.pass(Duration.ofSeconds(2));
+        crash();
+        reconnect();
+        client.send(pubRec(3));
+
+        assertThat(received()).containsExactly("PUBLISH q2 id=3 dup a m2", "PUBREL 3");
+        assertThat(SessionField.RESERVED_ID.isIn(state())).isFalse();
+    }
+
+    @Test
+    void aHigherNumberOfAnotherSeriesDoesNotReleaseTheId() {
+        crash();
+        next.store(message(9).withSerial(new Serial("2-0", 9)));
+        next.store(message(2));
+        reconnect();
+        client.send(pubRec(1));
+        client.send(pubComp(1));
+
+        assertThat(received()).containsExactly("PUBLISH q2 id=1 a m9", "PUBREL 1", "PUBLISH q2 id=3 dup a m2");
+    }
+
+    @Test
+    void anOmittedMessageReleasesItsId_MQTT_4_3_3_2() {
+        crash();
+        next.store(message(2).with(PublishProperties.NONE.expiringAt(1)));
+
+        reconnect();
+
+        assertThat(received()).containsExactly("PUBREL 3");
+    }
+
+    @Test
+    void thePubRelOfAnUnusedIdFollowsThatOfAnEarlierMessage_MQTT_4_6_0_5() {
+        crash();
+        next.store("a", "x", 2);
+        reconnect();
+        client.send(Bytes.unsubscribe(2, "a"));
+        assertThat(received()).containsExactly("PUBLISH q2 id=1 a x", "UNSUBACK 2");
+
+        client.send(pubRec(1));
+
+        assertThat(received()).containsExactly("PUBREL 1", "PUBREL 3");
+    }
+
+    @Test
+    void aMessageFromAfterTheReconnectIsNoRepeat() {
+        crash();
+        reconnect();
+
+        next.store(message(2));
+
+        assertThat(received()).containsExactly("PUBLISH q2 id=3 a m2");
+    }
+
+    @Test
+    void messagesOfAnotherQueueSayNothingOfAnInheritedReservation() {
+        crash();
+        reconnect();
+        client.send(Bytes.subscribe(2, "b", 1));
+        next.store("b", "x", 1);
+        client.send(Bytes.unsubscribe(3, "b"));
+        next.pass(Duration.ofSeconds(2));
+
+        assertThat(SessionField.RESERVED_ID.isIn(state())).isTrue();
     }
 
     private static ConnectSettings.Builder settings() {

@@ -1,0 +1,422 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.apache.rocketmq.mqtt.common.port.SharedQueue;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.Serial;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Objects;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.Subscription;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What becomes of single messages of the filter "a" at broker "x". */
+final class QueueDeliveryTest {
+    private final ScriptedSession session = new ScriptedSession();
+    private final QueueSubscription subscription = session.subscribe("a", 2);
+    private final ScriptedSession.Queue queue = session.queue("a", "x");
+
+    @AfterEach
+    void close() {
+        session.close();
+    }
+
+    /** Stores one message in the queues of "a" and "#", which the gateway reads in this order. */
+    private void storeForBoth(Message message) {
+        long position = queue.storeUnannounced(message);
+        ScriptedSession.Queue all = session.queue("#", "x");
+        for (ScriptedSession.Queue each : List.of(queue, all)) {
+            each.entries.clear();
+            each.entries.add(new StoredMessage(message, 0, position, session.millis()));
+        }
+        queue.read();
+        all.read();
+    }
+
+    @Test
+    void aMessageThatAServiceHasAlsoAddressedToAQueueComesOnce_MQTT_3_3_5_1() {
+        session.subscribe("#", 1);
+        long position = queue.storeUnannounced(ScriptedSession.message("other", "m", 1));
+        ScriptedSession.Queue all = session.queue("#", "x");
+        all.entries.addAll(queue.entries);
+
+        all.read();
+        queue.read();
+
+        assertThat(session.received()).containsExactly("m");
+        assertThat(session.writer.positions).containsEntry(queue.name(), position + 1);
+    }
+
+    @Test
+    void aNamedQueueDeliversAMessageThatWasNotRoutedToTheFiltersThatMatch() {
+        session.subscribe("#", 1);
+        Message message = ScriptedSession.message("other", "m", 1);
+        queue.entries.add(new StoredMessage(message, 0, 100, session.millis(), 0, List.of(), false));
+
+        queue.read();
+
+        assertThat(session.received()).containsExactly("m");
+    }
+
+    @Test
+    void eachFilterSendsItsOwnCopyIfOneForAllWouldBeTooLarge() {
+        session.subscribe("#", 1);
+        session.client.mostSubscriptions = 1;
+
+        storeForBoth(ScriptedSession.message("a", "m", 1));
+
+        assertThat(session.received()).containsExactly("m", "m");
+    }
+
+    @Test
+    void aFilterThatMustNotReadAMessageDoesNotRaiseItsQos() {
+        subscription.grant(new Subscription(new TopicFilter("a"), Qos.AT_MOST_ONCE));
+        session.subscribe("#", 1).restrictTo(topic -> false);
+
+        storeForBoth(ScriptedSession.message("a", "m", 1));
+
+        assertThat(session.received()).containsExactly("m");
+        assertThat(session.writer.inFlight()).isEmpty();
+    }
+
+    @Test
+    void aFilterThatBeganLaterDoesNotRaiseTheQosOfAMessage() {
+        subscription.grant(new Subscription(new TopicFilter("a"), Qos.AT_MOST_ONCE));
+        queue.store("m", 1);
+        session.subscribe("#", 1);
+
+        queue.read();
+
+        assertThat(session.received()).containsExactly("m");
+        assertThat(session.writer.inFlight()).isEmpty();
+    }
+
+    @Test
+    void aSubscriptionThatEndsStoresNoPositionAndSendsNoQos2() {
+        session.delivery.beginEnd(subscription);
+
+        queue.storeAndRead("sent", 1);
+        queue.storeAndRead("stays", 2);
+        session.writer.completeFlushes();
+
+        assertThat(session.received()).containsExactly("sent");
+        assertThat(session.writer.positions).isEmpty();
+    }
+
+    @Test
+    void storesThePositionBehindTheEntriesOfOthersInABucket() {
+        queue.isInBucket = true;
+        queue.entries.add(StoredMessage.undeliverable(0, 100, session.millis()));
+
+        queue.read();
+
+        assertThat(session.writer.positions).containsEntry(queue.name(), 101L);
+        assertThat(subscription.reachedOffsets()).isEmpty();
+    }
+
+    @Test
+    void anUnreadableQueueHasNotPassedItsMessages() {
+        session.subscribe("b", 0);
+        queue.store("unreadable", 0);
+        session.queue("b", "x").storeAndRead("overtakes", 0);
+        session.brokers.failed.add("x");
+
+        session.pass(BrokerMerge.LONGEST_WAIT);
+
+        assertThat(session.received()).containsExactly("overtakes");
+        assertThat(subscription.hasPassed(session.brokers.recentPoint())).isFalse();
+    }
+
+    @Test
+    void messagesThatWaitForTheirRecordTakeNoMoreRoomThanTheSocketHas() {
+        session.client.writableBytes = 1;
+        queue.store("first", 2);
+        queue.store("second", 2);
+
+        queue.read();
+
+        assertThat(session.writer.inFlight()).hasSize(1);
+    }
+
+    @Test
+    void aRepeatedPubRecWaitsForTheRecordOfTheFirst() {
+        queue.storeAndRead("m", 2);
+        session.writer.completeFlushes();
+        List<String> answers = new ArrayList<>();
+
+        session.delivery.pubRec(1, () -> answers.add("first"));
+        session.delivery.pubRec(1, () -> answers.add("second"));
+        assertThat(answers).isEmpty();
+
+        session.writer.completeFlushes();
+        assertThat(answers).containsExactly("first");
+    }
+
+    @Test
+    void aMessageThatIsRecordedAheadWaitsForAPubAck() {
+        recordAhead();
+        ScriptedSession.PubAck ack = new ScriptedSession.PubAck();
+        session.delivery.follow(ack);
+        queue.storeAndRead("answer", 2);
+        session.writer.completeFlushes();
+        session.delivery.pubComp(1);
+        assertThat(session.received()).isEmpty();
+
+        ack.send();
+
+        assertThat(session.received()).containsExactly("answer");
+    }
+
+    @Test
+    void aMessageThatIsRecordedAheadWaitsForAFullSocket() {
+        recordAhead();
+        queue.storeAndRead("ahead", 2);
+        session.writer.completeFlushes();
+        session.client.isWritable = false;
+        session.delivery.pubComp(1);
+        assertThat(session.received()).isEmpty();
+
+        session.client.isWritable = true;
+        session.delivery.writabilityChanged();
+
+        assertThat(session.received()).containsExactly("ahead");
+    }
+
+    @Test
+    void aMessageThatIsRecordedAheadIsNotSentAfterItsPubRec() {
+        recordAhead();
+        queue.storeAndRead("ahead", 2);
+        session.writer.completeFlushes();
+
+        session.delivery.pubRec(ScriptedSession.WINDOW + 1, () -> {});
+        session.delivery.pubComp(1);
+
+        assertThat(session.received()).isEmpty();
+    }
+
+    @Test
+    void atMostOneWindowOfQos0WaitsBehindAMessageThatIsRecordedAhead() {
+        recordAhead();
+        queue.storeAndRead("ahead", 2);
+        long last = 0;
+        for (int i = 0; i < ScriptedSession.WINDOW; i++) {
+            last = queue.storeAndRead("waits", 0);
+        }
+        queue.storeAndRead("stays in its queue", 0);
+        assertThat(session.writer.positions).containsEntry(queue.name(), last + 1);
+
+        session.writer.completeFlushes();
+        session.delivery.pubComp(1);
+
+        assertThat(session.received()).startsWith("ahead").endsWith("stays in its queue");
+    }
+
+    @Test
+    void aMessageThatWasRecordedAheadIsNotOvertakenWhenTheWindowHasRoom() {
+        recordAhead();
+        queue.storeAndRead("ahead", 2);
+        session.delivery.pubComp(1);
+        session.delivery.pubComp(2);
+
+        queue.storeAndRead("later", 1);
+        assertThat(session.received()).isEmpty();
+
+        session.writer.completeFlushes();
+        assertThat(session.received()).containsExactly("ahead", "later");
+    }
+
+    @Test
+    void aNamedQueueDeliversAMessageThatNoFilterMatches() {
+        queue.storeUnannounced(ScriptedSession.message("other", "m", 1));
+
+        queue.read();
+
+        assertThat(session.received()).containsExactly("m");
+    }
+
+    @Test
+    void storesThePositionBehindSkippedMessagesOnlyWhenTheQosChanges() {
+        ScriptedSession.Queue away = session.queue("b", "x");
+        StartPoint from = session.brokers.recentPoint();
+        long position = away.store("skipped", 1);
+        QueueSubscription resumed = session.resume("b", 0, from, session.absence());
+        away.read();
+        assertThat(session.writer.positions).isEmpty();
+
+        resumed.grant(new Subscription(new TopicFilter("b"), Qos.AT_LEAST_ONCE));
+
+        assertThat(session.writer.positions).containsEntry(away.name(), position + 1);
+    }
+
+    @Test
+    void aSessionWithAFullSocketPassesWhatItGotFromMemory() {
+        session.client.isFullAfterNext = true;
+        long position = queue.showEarly("m", 1);
+
+        queue.read();
+
+        assertThat(session.writer.positions).containsEntry(queue.name(), position + 1);
+    }
+
+    @Test
+    void formerFormatsMoveTheOverlappingQueueBeforeTheRecordOfQos2() {
+        session.fakes.metadata.hasFormerFormats = true;
+        session.subscribe("#", 2);
+        session.client.writableBytes = 1;
+        session.delivery.sources.pause();
+        storeForBoth(ScriptedSession.message("a", "m", 2));
+
+        session.delivery.sources.resume();
+        session.run();
+
+        assertThat(session.writer.positions.values()).containsExactly(101L, 101L);
+    }
+
+    @Test
+    void storesANewKnownEntryAtMostEveryTenSeconds() {
+        queue.storeAndRead("first", 0);
+        queue.storeAndRead("second", 0);
+        assertThat(session.writer.changes).hasSize(1);
+
+        session.pass(Duration.ofSeconds(10));
+        queue.storeAndRead("third", 0);
+        assertThat(session.writer.changes).hasSize(2).allMatch(SessionChange.SawEntry.class::isInstance);
+
+        assertThat(session.delivery.withOffsets(List.of())).noneMatch(SessionChange.SawEntry.class::isInstance);
+    }
+
+    @Test
+    void aQueueWithOtherReadersKeepsItsWindowAndGetsNoKnownEntry() {
+        session.subscribeOther("a");
+
+        queue.storeAndRead("m", 0);
+
+        assertThat(queue.reached).isEqualTo(-1);
+        assertThat(session.delivery.withOffsets(session.writer.changes))
+                .noneMatch(SessionChange.SawEntry.class::isInstance);
+    }
+
+    @Test
+    void passesEntriesThatTheWindowHasLeftOutWithoutAFetch() {
+        long position = queue.showEarly("m", 0);
+        queue.passed = new SharedQueue.Passed(0, 0, 1, List.of(position), position);
+
+        queue.skipToEnd();
+
+        assertThat(queue.fetches).isZero();
+        assertThat(session.writer.positions).containsEntry(queue.name(), position + 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void fetchesAMessageThatItLacksAmongOrBeforeTheEntriesThatWereLeftOut(int firstLeftOut) {
+        long lacked = queue.storeUnannounced(ScriptedSession.message("a", "lacked", 0));
+        long position = queue.showEarly("early", 0);
+        queue.passed = new SharedQueue.Passed(
+                0, firstLeftOut, 2, List.of(lacked, position).subList(firstLeftOut, 2), position);
+
+        queue.skipToEnd();
+
+        assertThat(session.received()).containsExactly("early", "lacked");
+    }
+
+    @Test
+    void storesNoPositionBeforeTheStartOfItsSubscription() {
+        queue.isInBucket = true;
+        queue.entries.add(StoredMessage.undeliverable(0, 50, session.millis()));
+        queue.tell();
+
+        queue.read();
+
+        assertThat(session.writer.positions).isEmpty();
+        assertThat(session.delivery.withOffsets(List.of())).noneMatch(SessionChange.ReachedOffset.class::isInstance);
+    }
+
+    @Test
+    void anIdleQueueIsReleasedOnlyIfItsOnlySubscriberHasPassedAll() {
+        QueueWatch watch = Objects.requireNonNull(subscription.watch);
+        session.client.isWritable = false;
+        long end = queue.storeAndRead("m", 0) + 1;
+        assertThat(watch.onIdle(queue, end)).isFalse();
+
+        session.client.isWritable = true;
+        session.delivery.writabilityChanged();
+        session.run();
+        assertThat(watch.onIdle(queue, end)).isTrue();
+        assertThat(watch.from.at("x")).isEqualTo(end);
+
+        session.subscribeOther("a");
+        assertThat(watch.onIdle(queue, end)).isFalse();
+    }
+
+    @Test
+    void aMessageWithAReservedIdWaitsForAPubAckAndIsNotSentAfterItsPubRec() {
+        reserveWhile(() -> true);
+        ScriptedSession.PubAck ack = new ScriptedSession.PubAck();
+        session.delivery.follow(ack);
+        storeSerial(2);
+        assertThat(session.received()).isEmpty();
+
+        session.delivery.pubRec(3, () -> {});
+        ack.send();
+        session.writer.completeFlushes();
+
+        assertThat(session.received()).isEmpty();
+    }
+
+    @Test
+    void aReservedIdIsNeitherUsedNorRenewedWhileThatIsNotAllowed() {
+        AtomicBoolean isAllowed = new AtomicBoolean(true);
+        reserveWhile(isAllowed::get);
+        isAllowed.set(false);
+        storeSerial(2);
+        assertThat(session.received()).isEmpty();
+        session.writer.completeFlushes();
+        session.writer.changes.clear();
+
+        session.delivery.pubRec(4, () -> {});
+
+        assertThat(session.writer.changes).containsExactly(new SessionChange.Released(4));
+    }
+
+    /** The packet id 3 is reserved for the serial 2. */
+    private void reserveWhile(BooleanSupplier isAllowed) {
+        session.delivery.reserveIdsWhile(isAllowed);
+        for (int number = 0; number < 2; number++) {
+            storeSerial(number);
+            session.writer.completeFlushes();
+            session.delivery.pubRec(number + 1, () -> {});
+            session.writer.completeFlushes();
+            session.delivery.pubComp(number + 1);
+        }
+        session.received();
+    }
+
+    private void storeSerial(int number) {
+        queue.storeUnannounced(ScriptedSession.message("a", "m" + number, 2).withSerial(new Serial("1-0", number)));
+        queue.read();
+    }
+
+    /** The window is full, and the PUBREC of its first message is being recorded. */
+    private void recordAhead() {
+        IntStream.range(0, ScriptedSession.WINDOW).forEach(i -> queue.store("fills", 2));
+        queue.read();
+        session.writer.completeFlushes();
+        session.received();
+        session.delivery.pubRec(1, () -> {});
+    }
+}
