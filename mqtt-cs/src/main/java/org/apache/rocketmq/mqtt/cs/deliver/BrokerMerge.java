@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 final class BrokerMerge extends QueueDelivery.Merge {
 
     /**
-     * How long an unreadable queue delays the others if its broker has failed, or those behind a cut if its broker refuses
-     * pulls. Otherwise they go on waiting.
+     * How long a message waits without progress: for an unreadable queue if their broker has failed, at a cut if the
+     * other broker refuses pulls, and for the backlog of another broker. In all other cases it goes on waiting.
      */
     static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
 
@@ -72,7 +72,7 @@ final class BrokerMerge extends QueueDelivery.Merge {
     /** The in-flight window is full, but messages of QoS 0 do not need it. */
     private boolean isWindowFull;
 
-    /** Whether one queue has waited for another one since the last message. */
+    /** Whether the next message waits for another queue or another broker. */
     private boolean isWaiting;
 
     /** The broker has indexed its log up to here. Only kept while a queue lacks its route. */
@@ -84,15 +84,16 @@ final class BrokerMerge extends QueueDelivery.Merge {
     private @Nullable StartPoint passedCut;
     /** When the message was stored that was last found to be the next. No further one is older. */
     private long nextStoredAtMillis;
-    /** Whether that message is not of a backlog. */
+    /** Whether that message is recent, and so not part of a backlog. */
     private boolean isLive;
-    /** Whether it waits for the backlog of another broker. */
+    /** Whether that message waits for the backlog of another broker. */
     private boolean awaitsBacklog;
     /** The other brokers do not wait for this one until it has a message. */
     private boolean isStuck;
 
     private boolean isChecking;
     private boolean isQosChanged;
+    /** Whether a message was sent or skipped since the timer began, here or at a broker that this merge waits for. */
     private boolean hasAdvanced;
     private @Nullable Future<?> timer;
 
@@ -188,12 +189,16 @@ final class BrokerMerge extends QueueDelivery.Merge {
     @Override
     int deliver(int max) {
         InflightResender resender = window.resender();
+        // A message that was in flight on the last connection could not be read from this broker yet. New messages of
+        // the broker would overtake it [MQTT-4.6.0-5] (PersistentSessionTest#oneFailedReadChangesNoOrder).
         if (resender != null && resender.awaitsRead(broker)) {
             resender.wakeAfterAttempt(this, this::ready);
             stopReason = StopReason.IDLE;
             return 0;
         }
         int delivered = 0;
+        // The heap for a full window depends on the QoS of each next message, which a SUBSCRIBE can change without any
+        // news from the queue (BrokerMergeTest#aMessageWhoseQosIsLoweredPassesAFullWindow).
         if (isQosChanged) {
             isQosChanged = false;
             update(false).forEach(this::changed);
@@ -201,6 +206,7 @@ final class BrokerMerge extends QueueDelivery.Merge {
         isWindowFull = false;
         stopReason = StopReason.YIELDED;
         while (stopReason == StopReason.YIELDED && delivered < max && context.output.isWritable()) {
+            // A named queue that reads ahead wants messages only from the brokers of which it has no next message.
             if (!context.output.takesFrom(broker)) {
                 stopReason = StopReason.IDLE;
                 break;
@@ -219,8 +225,11 @@ final class BrokerMerge extends QueueDelivery.Merge {
             } else if (result == QueueDelivery.Result.DELAYED) {
                 stopReason = StopReason.IDLE;
             } else if (!isWindowFull && room() == 0) {
-                isWindowFull = true; // looks again, for messages of QoS 0
+                // The loop chooses again, now only among the messages of QoS 0, which need no room
+                // (OrderAcrossQueuesTest#sendsQos0WhileAnotherFilterWaitsForTheWindow).
+                isWindowFull = true;
             } else if (!fetch()) {
+                // Nothing can be sent, and no fetch was answered at once.
                 stopReason = isAnyBlocked() ? StopReason.WINDOW_FULL : StopReason.IDLE;
             }
         }
@@ -237,28 +246,41 @@ final class BrokerMerge extends QueueDelivery.Merge {
     private @Nullable StoredMessage chooseNext() {
         while (true) {
             QueueDelivery first = earliest;
+            // With a full window, a queue without a position has nothing that could be sent.
             StoredMessage next =
                     first == null || (isWindowFull && positionOf(first) == Cursor.NONE) ? null : first.seekNext();
-            // The other queues are looked at last, so that they know all that was announced before this message.
+            // A publisher has sent m1 to queue A, and then m2 to queue B. A has reported its change before B could show
+            // m2, but that report may still wait for the event loop. So the merge takes m2 first, and only then looks
+            // at the other queues. In the opposite order it could miss m1, and send m2 first
+            // (OrderAcrossQueuesTest#doesNotLookAtIdleQueuesAndStillWaitsForThem).
             context.loop.applyChanges();
             PositionHeap<QueueDelivery> others = update(isWindowFull);
             PositionHeap.Entry<QueueDelivery> second = others.first();
             long limit = second == null ? Cursor.NONE : second.position();
             boolean isPaused = first != null && first.subscription.isPaused();
             if (first != null && next != null && next.commitLogOffset() <= limit && !isPaused) {
-                setWaiting(awaitOtherBrokers(first, next)); // its timer finds a broker that has failed meanwhile
+                // If the message must wait, the timer finds out whether the other broker fails meanwhile.
+                setWaiting(awaitOtherBrokers(first, next));
                 return isWaiting ? null : next;
             }
             if (second != null && (first == null || limit < positionOf(first))) {
                 setEarliest(second.queue);
             } else if (second != null && positionOf(second.queue) != limit) {
+                // The position of the other queue has risen, which the heap is not told. The message would otherwise
+                // wait for a position that no message has.
                 changed(second.queue);
             } else if (first != null
                     && next != null
                     && first.subscription.maySkip(next.message())
                     && others.anyMatch(each -> each.subscription.isConfirmed())) {
-                first.skip(next); // a SUBACK can take as long as a lease, and must not hold up the other filters
+                // The earliest message belongs to a new subscription. Its SUBACK can take as long as the lease of a
+                // dead gateway, and the confirmed filters would wait all that time. So the message is dropped
+                // (BrokerMergeTest#aSubscriptionWithoutItsSubAckHoldsUpNoOther). If no confirmed filter waits, it is
+                // kept (BrokerMergeTest#aNewSubscriptionSkipsNothingForAnotherNewOne).
+                first.skip(next);
             } else {
+                // Another queue has a message, and the earliest queue has yet to read its own. A pause ends by itself,
+                // and needs no timer.
                 setWaiting(second != null && !isPaused);
                 if (second != null && first != null && (first.lacksRoute() || second.queue.lacksRoute())) {
                     checkUnrouted();
@@ -271,10 +293,14 @@ final class BrokerMerge extends QueueDelivery.Merge {
     /** Notes for which other brokers the next message must wait. Returns whether it waits. */
     private boolean awaitOtherBrokers(QueueDelivery source, StoredMessage next) {
         awaitedCut = unreachedCutBefore(next.commitLogOffset());
+        // Messages of QoS 0 that pass a full window do not wait for a backlog, which may itself wait for the window
+        // (BrokerMergeTest#qos0PassesAFullWindowAlsoIfAnotherBrokerHasABacklog).
         if (isWindowFull || session == null) {
             return awaitedCut != null;
         }
         nextStoredAtMillis = next.storedAtMillis();
+        // A message of the absence belongs to a backlog, even if the client was away for less than a second
+        // (BrokerMergeTest#aRecentMessageOfTheAbsenceBelongsToABacklog).
         isLive = context.loop.scheduler.nowMillis() - nextStoredAtMillis < BACKLOG_MILLIS
                 && !source.subscription.mayBeOfAbsence(next, broker);
         isStuck = false;
@@ -290,18 +316,33 @@ final class BrokerMerge extends QueueDelivery.Merge {
         return all.haveBacklogElsewhere(broker, nextStoredAtMillis, isLive);
     }
 
-    /** Whether a message of another broker must wait for this one. Live messages do not wait for each other. */
+    /**
+     * Whether a message of another broker must wait for this broker. A failure has moved a topic from this broker to
+     * the other one. A session that is behind has messages of that topic at both, and only their times tell the order.
+     * See {@code BrokerMergeTest#mergesTheBacklogsOfTwoBrokersByTime}.
+     *
+     * <p>Two live messages do not wait for each other, or each message would depend on the slowest broker.
+     * See {@code BrokerMergeTest#aLiveMessageWaitsForABacklogButNotForAnotherLiveOne}. A merge that waits at a cut is
+     * not awaited, or the two merges would wait for each other.
+     * See {@code BrokerMergeTest#aMessageBeforeACutDoesNotWaitForAnOlderOneBehindIt}.
+     */
     boolean mayHaveOlder(long storedAtMillis, boolean isOtherLive) {
         return nextStoredAtMillis < storedAtMillis
                 && !(isLive && isOtherLive)
                 && !isStuck
                 && !waitsAtCut()
                 && mayHaveMessages()
+                // A queue that only lacks its route has a position too, but no known message. The earliest queue is the
+                // likeliest to expect messages.
                 && ((earliest != null && earliest.expectsMessages())
                         || queues.stream().anyMatch(QueueDelivery::expectsMessages));
     }
 
-    /** The asking merge may have reached the cut in its present turn, and this one is told only after that turn. */
+    /**
+     * This merge waits at a cut, and the asking merge may have reached that cut in its present turn. This merge is told
+     * only after the turn. If it still counted as waiting, the rest of that turn would overtake its older messages.
+     * See {@code BrokerMergeTest#aBacklogBehindACutPrecedesNewerMessagesOfTheBrokerThatReachesTheCut}.
+     */
     private boolean waitsAtCut() {
         return awaitedCut != null && session != null && !session.haveReachedElsewhere(broker, awaitedCut);
     }
@@ -311,6 +352,11 @@ final class BrokerMerge extends QueueDelivery.Merge {
         context.meters.orderGivenUp.increment();
     }
 
+    /**
+     * A planned change has moved topics to this broker, and their older messages are before the cut at other brokers.
+     * Returns that cut if the session has yet to send those messages; otherwise null.
+     * See {@code OrderAcrossBrokersTest#waitsForABrokerThatIsOnlySlow}.
+     */
     @SuppressWarnings("ReferenceEquality") // an equal cut only costs a second check
     private @Nullable StartPoint unreachedCutBefore(long position) {
         StartPoint cut = session == null ? null : session.cutBefore(broker, position);
@@ -324,7 +370,10 @@ final class BrokerMerge extends QueueDelivery.Merge {
         return null;
     }
 
+    /** A merge of the session has had its turn. Nothing else would wake a merge that waits for other brokers. */
     void continueAfterOthers(boolean hasAnyDelivered) {
+        // A long backlog at the other broker is no reason to give up, as long as it moves
+        // (BrokerMergeTest#keepsWaitingForABacklogThatMakesProgress).
         hasAdvanced |= hasAnyDelivered && (awaitedCut != null || awaitsBacklog);
         if (awaitsBacklog && session != null && !findBacklogElsewhere(session)) {
             awaitsBacklog = false;
@@ -337,14 +386,18 @@ final class BrokerMerge extends QueueDelivery.Merge {
     }
 
     /**
-     * A route can take as long as the lease of a dead gateway, so the broker is asked meanwhile. It indexes in the order
-     * of its log: when one queue has shown a message, the others have all earlier ones.
+     * After a crash, the route of a resumed subscription can take as long as the lease of the dead gateway. Until then
+     * other gateways do not announce its messages, so all other queues would have to wait. The broker is asked instead.
+     * It indexes in the order of its log: when one queue has shown a message, the other queues have all earlier ones.
+     * See {@code BrokerMergeTest#asksTheBrokerForAQueueWithoutItsRouteOnceAndThenContinues}.
      */
     private void checkUnrouted() {
         if (isChecking) {
             return;
         }
         List<QueueDelivery> due = unchecked();
+        // The goal moves on only when all queues have reached the last one. With more queues than one check takes, the
+        // first of them would otherwise be asked again and again.
         if (due.isEmpty()) {
             for (QueueDelivery queue : queues) {
                 queue.readIfEarly();
@@ -374,6 +427,7 @@ final class BrokerMerge extends QueueDelivery.Merge {
                         .toList()),
                 checked -> {
                     due.forEach(each -> each.checkedTo = end);
+                    // The broker may have answered at once, in the middle of the turn.
                     context.execute(this::endCheck);
                 },
                 fault -> {
@@ -396,6 +450,7 @@ final class BrokerMerge extends QueueDelivery.Merge {
             if (first.queue.nextPosition() < position) {
                 return false;
             }
+            // The queue has moved on since the heap got its position.
             changed(first.queue);
         }
         return earliest == null || earliest.nextPosition() >= position;
@@ -418,7 +473,9 @@ final class BrokerMerge extends QueueDelivery.Merge {
         for (var entry = heap.pollOutdated(); entry != null; entry = heap.pollOutdated()) {
             QueueDelivery queue = entry.queue;
             if (queue != earliest) {
-                queue.subscription.reportNextChange(); // first, so that no change is missed
+                // Before the position is read: a message that arrived between the two calls would otherwise be neither
+                // in the position nor reported.
+                queue.subscription.reportNextChange();
                 heap.update(entry, positionOf(queue, atMostOnce));
                 if (queue.mustFetchPosition()) {
                     toFetch.add(queue);
@@ -432,11 +489,12 @@ final class BrokerMerge extends QueueDelivery.Merge {
         return positionOf(queue, isWindowFull);
     }
 
-    /** Messages of QoS 0 overtake those that wait for the window, but not others of QoS 0. */
+    /** Messages of QoS 0 overtake messages that wait for the window, but not other messages of QoS 0. */
     private static long positionOf(QueueDelivery queue, boolean atMostOnce) {
         return atMostOnce && queue.needsWindow() ? queue.nextPositionAtMostOnce() : queue.nextPosition();
     }
 
+    /** Whether room in the window would let a queue send or fetch. Then an acknowledgement must wake the merge. */
     private boolean isAnyBlocked() {
         return isWindowFull
                 && ((earliest != null && earliest.needsWindow())
@@ -449,6 +507,9 @@ final class BrokerMerge extends QueueDelivery.Merge {
         if (earliest != null && fetch(earliest)) {
             return true;
         }
+        // The order is known only when each of these queues has shown its next message. A few fetch at a time, so that
+        // a session with many filters neither asks them in turn nor floods the broker
+        // (BrokerMergeTest#fetchesForSeveralQueuesAtATimeButNotForAll).
         while (!toFetch.isEmpty() && !isWindowFull && readingCount() < MAX_FETCHES) {
             QueueDelivery queue = toFetch.iterator().next();
             toFetch.remove(queue);
@@ -484,7 +545,11 @@ final class BrokerMerge extends QueueDelivery.Merge {
 
     private void checkProgress() {
         timer = null;
+        // A merge that waits for the client or for a write has made no progress either, but no broker is to blame.
         if (isWaiting && !hasAdvanced && stopReason == StopReason.IDLE && !context.output.isWaiting()) {
+            // A slow broker is awaited without limit, to keep the order
+            // (OrderAcrossQueuesTest#keepsTheOrderOfMessagesAndPacketsHoweverSlowTheBrokerIs). After a failure, the
+            // messages that are in memory go first (OrderAcrossQueuesTest#stopsWaitingForAQueueThatCannotBeRead).
             if (context.loop.queues.hasFailed(broker)) {
                 giveUpUnreadable();
             }
@@ -494,6 +559,8 @@ final class BrokerMerge extends QueueDelivery.Merge {
                 session.giveUpBacklogsElsewhere(broker, nextStoredAtMillis);
             }
         }
+        // The turn starts the timer again, and notices if the awaited broker has failed
+        // (OrderAcrossBrokersTest#stopsWaitingForABrokerThatFails).
         if (isWaiting) {
             ready();
         }

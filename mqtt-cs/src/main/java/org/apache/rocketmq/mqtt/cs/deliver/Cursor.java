@@ -71,7 +71,7 @@ final class Cursor {
     /** Whether the entry of the next message has further ones. */
     private boolean hasFurtherParts;
 
-    /** The last log position of that entry. */
+    /** The last log position of the entry of the next message. */
     private long entryPosition;
 
     /** Whether some messages of the entry at the offset are passed. */
@@ -79,7 +79,9 @@ final class Cursor {
 
     private @Nullable FetchedMessages slice;
     private boolean hasOffset;
+    /** Whether the offset is before the window, so that the next entry must be fetched. */
     private boolean behind;
+    /** Whether {@link #request} is running, so that an answer has come at once. */
     private boolean requesting;
     private boolean skipping;
 
@@ -137,7 +139,11 @@ final class Cursor {
         return offset;
     }
 
-    /** The offset behind the last entry that was passed; -1 while none from the start position on was passed, and with buckets. */
+    /**
+     * The offset behind the last entry that was passed, from which the next connection counts expired messages. It is
+     * -1 while no entry from the start position on was passed. It is also -1 with buckets, whose offsets count the
+     * entries of others. See {@code QueueDeliveryTest#storesThePositionBehindTheEntriesOfOthersInABucket}.
+     */
     long reachedOffset() {
         return sentUpTo > from && !queue.mayHaveEntriesOfOthers() ? sentUpToOffset : -1;
     }
@@ -148,6 +154,8 @@ final class Cursor {
         boolean isCatchingUp = queue.unreadFrom() != Long.MAX_VALUE;
         MessageWindow window = queue.window();
         long first = window.firstFrom(lowestPosition());
+        // The window has all unsent messages if it begins with an older entry, or if the cursor is inside it. Otherwise
+        // the count must ask the broker (UnreadTest#theBrokersCountWhatHasLeftTheMemory).
         boolean isInWindow =
                 first > window.first() || (hasOffset && generation == window.generation() && offset >= window.first());
         if (isCatchingUp || !isInWindow) {
@@ -175,6 +183,7 @@ final class Cursor {
     long backlog() {
         locateIfNew();
         MessageWindow window = queue.window();
+        // An offset from before the broker lost messages says nothing about the present window.
         long entries = hasOffset && generation == window.generation() ? Math.max(0, window.end() - offset) : 0;
         long known = Math.min(entries, window.size());
         long messages = 0;
@@ -204,18 +213,27 @@ final class Cursor {
 
     /** No message that the cursor has yet to return is before this log position; {@link #NONE} if it knows of none. */
     long nextPosition() {
+        // Before the window is read. Another thread may move a message from the unread ones into the window; in the
+        // opposite order, neither would show it.
         long unread = queue.unreadFrom();
         StoredMessage next = seekNext();
         if (next != null && !isEarly) {
             return next.commitLogOffset();
         }
+        // The next message is still at the broker. It may be anywhere behind the last one.
         if (state != State.LOCATED || behind) {
             return Math.max(lowestPosition(), seenNext);
         }
+        // An early message may have overtaken an entry that is not read yet
+        // (BrokerMergeTest#anEarlyMessageDoesNotHideAnUnreadOneOfItsQueue).
         return Math.min(Math.max(unread, lowestPosition()), next == null ? released : next.commitLogOffset());
     }
 
-    /** With buckets, a message stays early until a session needs its entry. Asks the queue to read the next one. */
+    /**
+     * With buckets, a message stays early until a session needs its entry. {@link #indexedEnd} would then never reach
+     * it, so the queue is asked to read the entry.
+     * See {@code BrokerMergeTest#readsAnEarlyMessageOfABucketSoThatAQueueWithoutItsRouteCanBeChecked}.
+     */
     void readIfEarly() {
         StoredMessage next = queue.mayHaveEntriesOfOthers() ? seekNext() : null;
         if (next != null && isEarly) {
@@ -241,7 +259,10 @@ final class Cursor {
                 || window.end() - offset + window.early().size() > 1;
     }
 
-    /** Like {@link #nextPosition}, if only messages of QoS 0 from a log position on count. */
+    /**
+     * Like {@link #nextPosition}, if only messages of QoS 0 from a log position on count. If the queue has had none,
+     * only an unread entry can have such a message, and the backlog of QoS 1 and 2 holds up no other queue.
+     */
     long nextPositionAtMostOnce(long position) {
         long unread = queue.unreadFrom();
         long lowest = Math.max(position, lowestPosition());
@@ -261,6 +282,8 @@ final class Cursor {
         locateIfNew();
         while (state == State.LOCATED) {
             MessageWindow window = queue.window();
+            // The broker has lost messages, and gives their offsets to new ones. With its old offset, the cursor would
+            // skip these (CursorTest#missesNothingAfterTheBrokerHasLostItsQueue).
             if (window.generation() != generation || offset > window.end()) {
                 restart();
                 continue;
@@ -270,6 +293,8 @@ final class Cursor {
             }
             StoredMessage entry = entryIn(window);
             if (entry == null) {
+                // The cursor is behind the window or at its end. Only at the end may it send early messages: they would
+                // overtake the entries that it has yet to fetch.
                 if (!behind && window.size() > 0) {
                     listener.onEndOfWindow(queue, offset);
                 }
@@ -279,10 +304,16 @@ final class Cursor {
             StoredMessage next = messageOf(entry);
             if (next == null) {
                 pass(entry.commitLogOffset(), false);
+                // A bucket can have long runs of entries for others. Unless the position behind them is stored, each
+                // connection reads them again (QueueDeliveryTest#storesThePositionBehindTheEntriesOfOthersInABucket).
+                // An entry before the start would move the stored position back
+                // (QueueDeliveryTest#storesNoPositionBeforeTheStartOfItsSubscription).
                 if (queue.mayHaveEntriesOfOthers() && sentUpTo > startPosition) {
-                    listener.onMoved(); // or each connection would read them again
+                    listener.onMoved();
                 }
             } else if (sentAhead.contains(next.commitLogOffset())) {
+                // The client has got the message from memory, as an offer or for another filter
+                // (OfferedMessagesTest#sendsAnOfferAtOnceAndNotAgainFromItsQueue).
                 passInQueue(next);
                 listener.onMoved();
             } else {
@@ -293,6 +324,13 @@ final class Cursor {
         return null;
     }
 
+    /**
+     * The window has left entries out, because their messages were delivered from memory. The cursor jumps over them if
+     * it is exactly at the first, and the session has taken them all.
+     * See {@code QueueDeliveryTest#passesEntriesThatTheWindowHasLeftOutWithoutAFetch}. A session that was slow lacks
+     * some, and must fetch them.
+     * See {@code QueueDeliveryTest#fetchesAMessageThatItLacksAmongOrBeforeTheEntriesThatWereLeftOut}.
+     */
     private void passIfTaken(@Nullable Passed passed, MessageWindow window) {
         if (passed != null
                 && passed.generation() == generation
@@ -312,6 +350,8 @@ final class Cursor {
         if (first == null || first.isDeliverable()) {
             return first;
         }
+        // The queue has freed the content, and kept only the position. Later messages must wait until the entry is read
+        // (BrokerMergeTest#waitsForAnEarlyMessageThatHasLeftTheMemory).
         released = first.commitLogOffset();
         expect(first);
         return null;
@@ -332,6 +372,8 @@ final class Cursor {
     /** Passes the message of the last {@link #seekNext}. */
     void advance(StoredMessage message) {
         lastMessageSize = message.message().weight();
+        // Unread entries may be before an early message, so the position must stay. The cursor skips the message when
+        // it meets its entry.
         if (isEarly) {
             sentAhead.add(message.commitLogOffset());
         } else {
@@ -341,10 +383,12 @@ final class Cursor {
 
     private void passInQueue(StoredMessage message) {
         startPosition = 0;
-        // The rest of a burst is for others. From a position inside it, each connection would read it again.
+        // After the last message of a burst for this queue, the rest of the entry is for others. From a position inside
+        // the entry, each connection would read it again (CursorTest#passesTheWholeBurstWithItsLastMessageOfTheQueue).
         pass(hasFurtherParts ? message.commitLogOffset() : entryPosition, hasFurtherParts);
+        // The next look may be long away. Until then a slow client would keep the slice beside the shared payload.
         if (slice != null && offset >= slice.end()) {
-            dropSlice(); // a slow client would keep it beside the shared payload
+            dropSlice();
         }
     }
 
@@ -366,6 +410,7 @@ final class Cursor {
         if (next < parts.size()) {
             return parts.get(next);
         }
+        // The cursor may begin before its start position: see locate (CursorTest#skipsMessagesBeforeTheStartPosition).
         return entry.isDeliverable() && entry.commitLogOffset() >= startPosition ? entry : null;
     }
 
@@ -402,6 +447,10 @@ final class Cursor {
         return offset < windowFirst ? next : null;
     }
 
+    /**
+     * Moves over offsets for which a fetch has returned nothing. The broker has deleted their messages.
+     * See {@code CursorTest#countsMissingMessages}. In a bucket they may belong to others, and are not counted.
+     */
     private void skipTo(long next) {
         if (next > offset) {
             context.meters.expiredAtBroker.add(queue.mayHaveEntriesOfOthers() ? 0 : next - offset);
@@ -430,7 +479,7 @@ final class Cursor {
         locate();
     }
 
-    /** A session without room for messages has not looked for its next one. */
+    /** A cursor finds its offset at its first use. That may be a count, if the session has had no room for messages. */
     private void locateIfNew() {
         if (state == State.UNLOCATED) {
             locate();
@@ -439,7 +488,9 @@ final class Cursor {
 
     private void locate() {
         generation = queue.window().generation();
-        // The window may end before the offset. Messages before the start position are skipped then.
+        // The broker may be ahead of the window. An offset beyond the window would look like a loss of messages, so the
+        // cursor begins at its end, and skips the messages before the start position
+        // (CursorTest#waitsForItsOffsetIfTheWindowHasNotReachedIt).
         request(
                 () -> queue.locate(startPosition),
                 found -> continueAt(Math.min(found, queue.window().end())),
@@ -534,6 +585,7 @@ final class Cursor {
         context.call(
                 call,
                 answer -> {
+                    // The subscription may have ended while the store was asked (CursorTest#ignoresAnswersAfterTheEnd).
                     if (state == State.READING) {
                         onAnswer.accept(answer);
                     } else if (answer instanceof FetchedMessages unwanted) {
@@ -549,7 +601,8 @@ final class Cursor {
         hasOffset = true;
         state = State.LOCATED;
         retryDelay = context.loop.settings.retryMin();
-        if (!requesting) { // otherwise the caller continues
+        // An answer that comes at once arrives inside seekNext or fetch, whose caller goes on by itself.
+        if (!requesting) {
             listener.onReady();
         }
     }

@@ -67,7 +67,10 @@ final class DeliveryContext {
         return loop.executor.schedule(() -> PortCall.run(task, owner), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Whether the rules forbid to repeat a message in flight, which is counted. One for this client alone needs no rule. */
+    /**
+     * Whether the rules forbid to repeat a message in flight, which is counted. A message to this client alone needs no
+     * rule. A dead letter in the same queue has attempts, and does.
+     */
     boolean isDenied(Delivery delivery, StoredMessage stored) {
         boolean isDirect = stored.attempts() == 0
                 && delivery.source() instanceof Delivery.Queued queued

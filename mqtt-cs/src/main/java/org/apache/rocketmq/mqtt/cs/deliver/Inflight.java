@@ -92,7 +92,10 @@ final class Inflight {
      * @param unsent messages in flight that do not count, because they were not sent on this connection
      */
     int room(int unsent) {
-        int inherited = isReservedIdInherited && window > 1 ? 1 : 0; // other messages may be before it in the log
+        // After a crash the client may have the message with the reserved id, and count it in its window. A window of
+        // one cannot spare that place: other messages may be before it in the log, and the search would never get there
+        // (ReservedIdTest#theIdGoesToItsMessageAlsoIfTheLogHasAnotherBeforeIt_MQTT_4_3_3_1).
+        int inherited = isReservedIdInherited && window > 1 ? 1 : 0;
         int room = window - deliveries.size() - givenBack.size() - inherited + overdue.size() + unsent;
         return Math.max(0, retired == null ? room : Math.min(room, freePacketIds()));
     }
@@ -214,6 +217,7 @@ final class Inflight {
     }
 
     boolean hasMemoryFor(Delivery.Held held) {
+        // One message is always allowed, or a message above these limits would never be sent.
         return bytesInMemory == 0
                 || (bytesInMemory + held.message().weight() <= budget.allowance(Use.SESSIONS)
                         && retainedBytes + RetainedReference.payloadSize(held) <= MAX_RETAINED_BYTES);
@@ -268,6 +272,7 @@ final class Inflight {
         if (sent == null) {
             return false;
         }
+        // A repeated PUBREC is no progress of the client.
         if (!sent.delivery.released()) {
             count(sent);
         }

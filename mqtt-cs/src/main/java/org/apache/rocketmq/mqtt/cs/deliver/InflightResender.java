@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the in-flight messages of a resumed session again, in the order in which they were first sent [MQTT-4.4.0-1]
- * [MQTT-4.6.0-1], before any new message. A message that cannot be read at the first attempt is retried later. It delays
- * only those of its broker. If the client accepts fewer messages than were in flight, the rest waits for
- * acknowledgements, and new messages of QoS 1 and 2 wait behind it. So they do while its socket is full.
+ * [MQTT-4.6.0-1], before any new message. A message that cannot be read at the first attempt is retried later, and
+ * delays only the messages of its broker. If the client accepts fewer messages than were in flight, the rest waits for
+ * acknowledgements, and new messages of QoS 1 and 2 wait behind the rest. They also wait while the socket is full.
  *
  * <p>Event loop only; done when all messages are sent or the session ends.
  */
@@ -61,6 +61,7 @@ final class InflightResender {
     private final Map<MessageSource, Runnable> heldUp = new LinkedHashMap<>(0);
     private int reads;
     private int allowance;
+    /** Whether {@link #sendRead} is running. A dropped message or a flush calls {@link #proceed} from inside it. */
     private boolean sending;
     private boolean waitsForRetry;
     private boolean waitsForWindow;
@@ -114,6 +115,9 @@ final class InflightResender {
         onFirstAttempt = onDone;
         deliveries.stream().filter(each -> !each.released()).forEach(pending::add);
         List<Delivery> released = deliveries.stream().filter(Delivery::released).toList();
+        // An earlier connection was reset at this PUBREL. Any further packet would stay unread in the client, and turn
+        // its close into a reset again. So the PUBREL goes alone, and all else waits for the PUBCOMP or the timer
+        // (RepeatedReleasesTest#theOtherPacketsFollowThePubComp).
         if (alone != null && released.stream().anyMatch(each -> each.packetId() == alone.packetId())) {
             int suspect = alone.packetId();
             List<Delivery> others =
@@ -142,7 +146,8 @@ final class InflightResender {
     /** @param released in the order of their PUBRECs [MQTT-4.6.0-4] */
     private void sendAll(List<Delivery> released) {
         for (Delivery each : released) {
-            if (inflight.get(each.packetId()) != null) { // a PUBCOMP of the last connection may have come
+            // During a probe, the client may have answered a PUBREL of its last connection.
+            if (inflight.get(each.packetId()) != null) {
                 sendRelease.accept(each.packetId());
             }
         }
@@ -167,6 +172,8 @@ final class InflightResender {
                     message -> {
                         forget(delivery);
                         found.put(delivery.packetId(), message);
+                        // The session has ended, or the client has acknowledged the message, during the read. Nothing
+                        // else would free the payload.
                         if (context.isClosed() || !inflight.isUnchanged(delivery)) {
                             forget(delivery);
                         }
@@ -174,6 +181,8 @@ final class InflightResender {
                     },
                     fault -> {
                         LOG.debug("delivery={} cannot be read yet", delivery, fault);
+                        // Only a failure that will pass holds up the new messages of the broker. After a refusal they
+                        // could wait for ever (InflightResenderTest#aMessageThatTheBrokerRefusesHoldsUpNoNewOne).
                         if (delivery.source() instanceof Delivery.Queued queued
                                 && GatewayException.of(fault).category() == GatewayException.Category.RETRY) {
                             failedAt.add(queued.broker());
@@ -209,7 +218,10 @@ final class InflightResender {
         return waitsForOutlet || waitsForPayload;
     }
 
-    /** Whether the messages are being read for the first time. */
+    /**
+     * Whether the messages are being read for the first time, or still wait behind a probe. The first answer to the
+     * client must follow them. See {@code OrderAcrossQueuesTest#sendsAFullWindowAgainBeforeTheFirstSubAck}.
+     */
     boolean isStarting() {
         return onFirstAttempt != null && (reads > 0 || probe != null);
     }
@@ -225,6 +237,7 @@ final class InflightResender {
     }
 
     private void readDone(Set<String> failedAt) {
+        // Reads end in any order. Nothing is sent before the last, so that the messages keep their order.
         if (--reads == 0 && !context.isClosed()) {
             unreadAt = failedAt;
             sendRead();
@@ -238,6 +251,8 @@ final class InflightResender {
         } else if ((waitsForWindow || waitsForOutlet) && !sending && !context.isClosed()) {
             sendRead();
         } else if (!sending) {
+            // The client may have acknowledged the message that cannot be read. Then the new messages of its broker
+            // need not wait (InflightResenderTest#anAcknowledgedMessageThatCannotBeReadHoldsUpNoNewOne).
             pending.removeIf(this::forgetIfAcknowledged);
         }
     }
@@ -275,14 +290,20 @@ final class InflightResender {
             pending.removeIf(this::forgetIfAcknowledged);
             for (Delivery delivery : List.copyOf(pending)) {
                 Optional<Found> message = found.get(delivery.packetId()); // null if it could not be read
+                // This message was read, but an earlier message of its broker may not be
+                // (PersistentSessionTest#oneFailedReadChangesNoOrder).
                 boolean mustWait = delivery.source() instanceof Delivery.Queued queued && awaitsRead(queued.broker());
                 if (message != null && !mustWait && !trySend(delivery, message.orElse(null))) {
                     break;
                 }
             }
+            // The flush may empty the socket at once. Its call of proceed is ignored while this method runs, so the
+            // loop goes on by itself.
             context.output.flush();
         } while (waitsForOutlet && !context.output.isCongested());
         sending = false;
+        // New messages, also those of QoS 0, stay behind the rest
+        // (InflightResenderTest#reportsTheEndOnlyWhenTheSocketHasTakenAll).
         if (isDelayed()) {
             return;
         }
@@ -291,9 +312,11 @@ final class InflightResender {
         onRoom.run();
         Runnable then = onFirstAttempt;
         onFirstAttempt = null;
+        // Also with a full window: messages of QoS 0 do not need it.
         if (then != null) {
-            then.run(); // also with a full window: messages of QoS 0 do not need it
+            then.run();
         }
+        // The rest could not be read. A rest that waits for the window needs no timer: an acknowledgement continues it.
         if (!pending.isEmpty() && !waitsForWindow && !waitsForRetry) {
             waitsForRetry = true;
             context.meters.readRetries.increment();
@@ -309,13 +332,18 @@ final class InflightResender {
 
     /** Returns false if this message and the later ones must wait. */
     private boolean trySend(Delivery delivery, @Nullable Found message) {
+        // The client may have come back with a lower Receive Maximum. It counts only the messages that this connection
+        // was sent [MQTT5-3.3.4-9].
         waitsForWindow = allowance == 0 || inflight.size() - pending.size() >= window;
-        // a group is not writable before it has all its messages
+        // A group is not writable before it has all its messages, so it would wait for ever
+        // (InflightResenderTest#aGroupGetsAllItsMessagesAlthoughItIsNotWritable).
         waitsForOutlet = context.receiver.isClient() && context.output.isCongested();
         if (waitsForWindow || waitsForOutlet) {
             return false;
         }
         Message whole = message == null ? null : message.content.get();
+        // The memory budget has evicted the payload since it was read. The later messages wait until it is back
+        // (EvictionTest#aWindowThatIsLargerThanTheBudgetIsSentAgainInOrder_MQTT_4_6_0_1).
         if (whole == null && message != null && !message.content.isGone()) {
             waitsForPayload = true;
             context.reread(message.content, () -> {
@@ -337,7 +365,10 @@ final class InflightResender {
         return true;
     }
 
-    /** The client may acknowledge what it received on its last connection. */
+    /**
+     * The client may acknowledge what it received on its last connection, before it is sent again.
+     * See {@code FlowControl5ConformanceTest#acceptsAcknowledgementsOfTheLastConnectionAfterAResume_MQTT5_3_3_4_9}.
+     */
     private boolean forgetIfAcknowledged(Delivery delivery) {
         boolean isAcknowledged = !inflight.isUnchanged(delivery);
         if (isAcknowledged) {
@@ -351,7 +382,9 @@ final class InflightResender {
         onDropped.accept(delivery, Omission.NOT_REPEATED);
     }
 
-    /** A group decides later, because a member may still work on the message. */
+    /**
+     * A group decides later, because a member may still work on the message. A replay asks for old messages on purpose.
+     */
     private boolean isTooOld(Delivery delivery, StoredMessage stored) {
         return context.receiver.isClient()
                 && !ReplayFilter.isSourceOf(delivery.source())
@@ -363,6 +396,8 @@ final class InflightResender {
             onDropped.accept(delivery, Omission.DENIED);
             return;
         }
+        // A client that closes its connection at this topic would be sent it first on each new connection, and be
+        // locked out (StrictStringsTest#freesAClientThatAMessageInFlightHasLockedOut).
         boolean isTooOld = isTooOld(delivery, stored);
         if (isTooOld || !context.omissions.acceptsTopic(stored.message())) {
             Omission why = isTooOld ? Omission.TOO_OLD : Omission.DISALLOWED_TOPIC;
@@ -373,6 +408,8 @@ final class InflightResender {
         }
         Message message = options.shown(delivery, stored);
         List<SubscriptionOptions> sentFor = options.of(delivery, message);
+        // This connection may accept only smaller packets than the last one
+        // (PacketSize5ConformanceTest#aMessageInFlightMayBeTooLargeForTheNextConnection_MQTT5_3_1_2_25).
         if (context.omissions.accepts(message, delivery.qos(), sentFor)) {
             context.output.repeat(OutgoingMessage.repeated(message, stored.storedAtMillis(), delivery, sentFor));
         } else {

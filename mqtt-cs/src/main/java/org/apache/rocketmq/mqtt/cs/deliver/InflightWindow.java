@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
  * The messages of QoS 1 and 2 that a session has sent, from their packet id to their last acknowledgement. Limits their
  * number, stores their state, and sends them again when the session resumes.
  *
- * <p>A late message of a group goes back to it. Others stay in flight, which keeps their order whatever the link does;
- * if the client ignores them, they do not count for the window. Only a message of QoS 1 that the client has skipped leaves
- * for the {@link RetryQueue}. Event loop only; ends with the session.
+ * <p>If an acknowledgement is late, a message of a group goes back to the group. Other messages stay in flight, which
+ * keeps their order even on a bad link; if the client ignores them, they do not count for the window. Only a message of
+ * QoS 1 that the client has skipped leaves for the {@link RetryQueue}. Event loop only; ends with the session.
  */
 final class InflightWindow {
 
@@ -89,9 +89,15 @@ final class InflightWindow {
 
     /** How many more messages of QoS 1 or 2 may be sent. */
     int room() {
+        // Older messages have their packet ids, but wait for the socket, their payloads or their records. A new message
+        // would overtake them [MQTT-4.6.0-1] [MQTT-4.6.0-5]
+        // (QueueDeliveryTest#aMessageThatWasRecordedAheadIsNotOvertakenWhenTheWindowHasRoom).
         if ((resender != null && resender.isDelayed()) || hasRecordedAhead()) {
-            return 0; // [MQTT-4.6.0-1] [MQTT-4.6.0-5]
+            return 0;
         }
+        // The Receive Maximum of MQTT 5.0 counts only what this connection was sent. So a message that cannot be read
+        // yet takes no room from the other brokers
+        // (InflightResenderTest#aMessageThatIsNotSentAgainYetTakesNoRoomOfMqtt5).
         int unsent = resender != null && context.receiver.limitsResends() ? resender.unsent() : 0;
         return Math.min(allowance, inflight == null ? size : inflight.room(unsent));
     }
@@ -113,12 +119,20 @@ final class InflightWindow {
         allowance = allowance == UNLIMITED ? UNLIMITED : Math.max(0, allowance - messages);
     }
 
-    /** The window may be full of messages that the client has not got again yet. */
+    /**
+     * Whether the messages of the last connection are still being read. A full window then does not mean that the
+     * client has got all it can take.
+     */
     boolean readsResends() {
         return resender != null && resender.isStarting();
     }
 
-    /** Like {@link #room}, for messages that may be {@link RecordedAhead}. */
+    /**
+     * Like {@link #room}, for messages that may be {@link RecordedAhead}: each PUBREC that is being recorded adds a
+     * place. That does not apply while older messages are sent again, before a move, or while an allowance limits the
+     * messages before the first answer.
+     * See {@code FirstRequestTest#acknowledgementsBringNoFurtherMessagesBeforeTheSubAck}.
+     */
     int roomAhead() {
         return inflight == null || resender != null || !recordsAhead || allowance != UNLIMITED
                 ? room()
@@ -129,7 +143,11 @@ final class InflightWindow {
         return ahead != null && !ahead.isEmpty();
     }
 
-    /** Whether the next message of a queue must wait in {@link #ahead}. One of QoS 0 passes no other of QoS 0. */
+    /**
+     * Whether the next message of a queue must wait in {@link #ahead}. A message of QoS 0 needs no room, but must pass
+     * neither an earlier message of its queue nor a waiting message of QoS 0, which may have the same publisher.
+     * See {@code RecordedAheadTest#aMessageOfQos0PassesNoOtherThatWaits}.
+     */
     boolean mustWaitAhead(Qos qos, QueueName queue) {
         return qos == Qos.AT_MOST_ONCE
                 ? ahead != null && (ahead.hasAtMostOnce() || ahead.hasMessagesOf(queue))
@@ -184,6 +202,8 @@ final class InflightWindow {
     /** Like {@link #add} for a message of QoS 2 of a queue. Returns null, and adds nothing, unless its id is reserved. */
     @Nullable
     Delivery addIfReserved(Message message, Delivery.Queued source, List<QueueName> overlaps) {
+        // Only a message with a serial creates the reservation. Any other message of QoS 2 ends the series that the
+        // session expects.
         ReservedId id = message.serial() == null ? reserved : reserved();
         if (id == null || !id.assignTo(message, source, overlaps)) {
             return null;
@@ -226,6 +246,8 @@ final class InflightWindow {
 
     /** Writes a PUBREL that answers no PUBREC of this connection. */
     private void repeatRelease(int packetId) {
+        // Only then can the session give up a PUBREL. A gateway of an earlier release would not know the stored fields
+        // (RepeatedReleasesTest#nothingIsStoredThatAnEarlierReleaseDoesNotKnow).
         if (mayRetire) {
             releases().sent(packetId);
         }
@@ -257,7 +279,11 @@ final class InflightWindow {
         return delivery != null && delivery.source() instanceof Delivery.Queued queued && queued.place() < 0;
     }
 
-    /** Does nothing if the client has acknowledged the message. */
+    /**
+     * An offered message has got its log position. If the client has acknowledged it meanwhile, nothing is stored: the
+     * next connection would repeat it.
+     * See {@code OfferedMessagesTest#recordsAnAcknowledgedMessageWithoutWaitingForEarlierOnes}.
+     */
     void place(Delivery unplaced, Delivery placed) {
         if (inflight().isUnchanged(unplaced)) {
             inflight().replace(placed);
@@ -305,6 +331,8 @@ final class InflightWindow {
             return;
         }
         startTimeouts();
+        // The client has the other messages. These were recorded ahead, or not sent again yet, when the connection
+        // moved (RecordedAheadTest#theyMoveWithAClientThatDoesNotAnswer).
         Set<Integer> unsent = Set.copyOf(ids.unsent());
         resend(
                 deliveries.stream()
@@ -332,6 +360,8 @@ final class InflightWindow {
     }
 
     void pubAck(int packetId) {
+        // The message may have left the window: back to its group at a move, or for the retry queue. Its packet id was
+        // kept for this late PUBACK.
         if (inflight != null && inflight.removeGivenBack(packetId)) {
             onRoom.run();
         } else if (retries == null || !retries.acknowledgeLate(packetId)) {
@@ -341,18 +371,26 @@ final class InflightWindow {
 
     /** @param sendPubRel called when the PUBREC is stored, so that the message will not be sent again */
     void pubRec(int packetId, Runnable sendPubRel) {
+        // A crashed gateway has sent the message with the reserved id, and the client answers that copy. This session
+        // has yet to find the message, and will send it again. After a PUBREL the client would take it for a new one,
+        // so the PUBREC gets no answer (ReservedIdTest#aPubRecBeforeTheRepeatGetsNoPubRel_MQTT_4_3_3_2).
         if (inflight != null && inflight.isInherited(packetId)) {
-            return; // after a PUBREL, the client would take the repeat of its message for a new one
+            return;
         }
         if (inflight == null || !inflight.release(packetId)) {
             context.meters.unexpectedAcks.increment();
             sendPubRel.run();
         } else if (!context.writer.isStored()) {
             sendPubRel.run();
-        } else if (!releasing.contains(packetId)) { // a repeated PUBREC gets the answer to the first
+        } else if (!releasing.contains(packetId)) {
+            // The PUBREL waits for the write. After it the client forgets the id, so a crash before the write would
+            // deliver the message twice. A repeated PUBREC gets the answer to the first
+            // (QueueDeliveryTest#aRepeatedPubRecWaitsForTheRecordOfTheFirst).
             releasing = releasing instanceof HashSet ? releasing : new HashSet<>();
             releasing.add(packetId);
-            onRoom.run(); // first, so that the next message shares the write
+            // The next message is recorded ahead in the same write
+            // (RecordedAheadTest#aWindowNeedsOneWrite_MQTT5_3_3_4_9).
+            onRoom.run();
             if (reserved != null) {
                 reserved.reserve();
             }
@@ -361,6 +399,8 @@ final class InflightWindow {
                 releasing.remove(packetId);
                 sendPubRel.run();
             });
+            // Last, so that the PUBREL of an unused id follows this PUBREL
+            // (ReservedIdTest#thePubRelOfAnUnusedIdFollowsThatOfAnEarlierMessage_MQTT_4_6_0_5).
             if (reserved != null) {
                 reserved.releaseIfDue();
             }
@@ -375,6 +415,8 @@ final class InflightWindow {
     }
 
     void pubComp(int packetId) {
+        // An offered message without its place was never stored as in flight, so there is nothing to remove
+        // (OfferedMessagesTest#keepsALimitedNumberOfAcknowledgedMessagesWithoutAPlace).
         if (isUnplaced(get(packetId))) {
             inflight().acknowledge(packetId);
             onRoom.run();
@@ -403,8 +445,11 @@ final class InflightWindow {
     }
 
     /**
-     * A message of an earlier connection cannot be sent again, for example because its broker has lost it. With QoS 2, the
-     * client may have it, and only its PUBREC is lost. The client keeps that packet ID until it gets a PUBREL.
+     * A message of an earlier connection cannot be sent again, for example because its broker has lost it. With QoS 2,
+     * the client may have the message, and only its PUBREC is lost. The client then keeps the packet id until it gets a
+     * PUBREL, and would drop the next message with that id as a repeat.
+     * See {@code BacklogLimitsTest#anOldMessageInFlightIsNotRepeatedButQos2EndsItsHandshake_MQTT_4_3_3_2}. A group
+     * keeps no ids. See {@code InflightResenderTest#aGroupGetsNoPubRelForAMessageThatIsLost}.
      */
     private void dropResent(Delivery delivery, Omission why) {
         if (delivery.qos() == Qos.EXACTLY_ONCE && context.receiver.isClient()) {
@@ -436,6 +481,7 @@ final class InflightWindow {
     }
 
     private void completed(int packetId) {
+        // A message that its group keeps was never written to this session.
         if (!groups.completed(packetId) && context.writer.isStored()) {
             context.writer.add(new SessionChange.Completed(packetId));
         }
@@ -454,7 +500,10 @@ final class InflightWindow {
         onRoom.run();
     }
 
-    /** Watches the messages in flight, if a time-out can have an effect. */
+    /**
+     * Watches the messages in flight, if a time-out can have an effect. MQTT 5.0 forbids repeats on the same
+     * connection, but a group can still give a message to another member.
+     */
     void startTimeouts() {
         if (timeouts == null && (context.receiver.repeatsOnSameConnection() || groups.isActive())) {
             timeouts = new AckTimeouts(context, inflight(), this::timedOut, groups::stalled);
@@ -475,19 +524,30 @@ final class InflightWindow {
         List<Integer> unsent = unsentIds();
         for (Wait wait : late) {
             Delivery delivery = wait.delivery;
+            // The group has taken the message back, the protocol allows no repeat, or the client has not got the
+            // message on this connection yet.
             if (groups.timedOut(delivery.packetId())
                     || !context.receiver.repeatsOnSameConnection()
                     || unsent.contains(delivery.packetId())) {
                 continue;
             }
+            // A copy of a message of QoS 2 would be a duplicate
+            // (AckTimeoutsTest#overdueQos2MessagesDoNotBlockTheWindow_MQTT_4_3_3_1). An offered message without its
+            // place cannot be read, and the copy of a replayed message would have no position.
             boolean mayRepeat = delivery.qos() == Qos.AT_LEAST_ONCE
                     && !isUnplaced(delivery)
-                    && !ReplayFilter.isSourceOf(delivery.source()); // a copy has no position
+                    && !ReplayFilter.isSourceOf(delivery.source());
+            // The client has acknowledged a later message, so the link works and the order is broken already. Only then
+            // may the message leave for the retry queue
+            // (AckTimeoutsTest#doesNotReuseUnacknowledgedPacketIds_MQTT_2_3_1_4).
             if (mayRepeat && wait.isSkipped && wait.isIgnored() && inflight().canMove()) {
                 retries().move(wait);
                 continue;
             }
-            // a silent client that has skipped its last message looks like a dead link, but one repeat changes no order
+            // On a dead link, repeats would only pile up, and arrive as duplicates when it returns
+            // (BadLinksTest#aLinkThatWorksAgainBringsEachMessageOnce). A silent client that has skipped its last
+            // message looks the same. So a single message is repeated once, which changes no order
+            // (BadLinksTest#aClientWithoutPingsGetsASkippedMessageAgain).
             if (mayRepeat
                     && wait.isRepeatDue()
                     && (wait.isIgnored() || wait.isSkipped || (inflight().size() == 1 && wait.repeats == 0))) {
@@ -502,6 +562,11 @@ final class InflightWindow {
         }
     }
 
+    /**
+     * The client is alive, but ignores the message. It stays in flight and leaves the window, or a few such messages
+     * would stop the session. See {@code AckTimeoutsTest#overdueQos2MessagesDoNotBlockTheWindow_MQTT_4_3_3_1}. A
+     * retained message stays in memory while it is in flight, so it keeps its place.
+     */
     private void markOverdue(Delivery delivery) {
         boolean inMemory = delivery.source() instanceof Delivery.Held;
         if (!inMemory && inflight().markOverdue(delivery)) {

@@ -19,13 +19,16 @@ import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends {@linkplain Offer offered} messages to a client that has nothing else to get, and records them when their places are
- * known. Until then the session sends no other message, since it could not tell these in its queues. Event loop only;
- * ends when the session has ended and no place is awaited.
+ * Sends {@linkplain Offer offered} messages to a client that has nothing else to get, and records them when their
+ * places in the log are known. A session knows its messages only by their log positions. If it read its queues before
+ * it had the place, it would find the same message there, and send it twice. So until then it sends nothing but further
+ * offers. See {@code OfferedMessagesTest#anEntryThatIsReadBeforeItsPlaceIsKnownWaitsAndHurriesTheSender}.
+ *
+ * <p>Event loop only; ends when the session has ended and no place is awaited.
  */
 final class OfferedMessages {
 
-    /** The client may have acknowledged them, so its window is no limit. */
+    /** Most messages without a place. The client may have acknowledged them, so its window is no limit. */
     private static final int MOST = 256;
 
     private final DeliveryContext context;
@@ -79,29 +82,50 @@ final class OfferedMessages {
         if (isFreeFor(subscription, offer) && subscription.takes(offer) && !overlaps(subscription, offer)) {
             send(subscription, offer);
         } else {
-            sources.noteChange(); // later offers must not overtake this one
+            // The message will come through its queue. Later offers of its sender would overtake it, so they are
+            // declined too until it is announced (OfferedMessagesTest#declinesTheOffersThatFollowADeclinedOne).
+            sources.noteChange();
+            // The sender delays its write for a batch only as long as no subscriber waits for it.
             offer.hurry().run();
             context.output.hurryAck();
         }
     }
 
-    /**
-     * A session that has changed since the sender got its oldest message may have sent this one from its queue, or may
-     * need an earlier one that it was not offered.
-     */
+    /** Whether the session can send an offered message now, without repeating or overtaking a message. */
     private boolean isFreeFor(QueueSubscription subscription, Offer offer) {
+        // If something waits for the places, further offers would prolong its wait without end
+        // (OfferedMessagesTest#takesNoFurtherOfferWhileSomethingWaitsForThePlaces).
         return (hold == null || (hold.check == null && hold.sent.size() < MOST))
+                // The next connection must learn that the message was sent ahead of the position
+                // (OfferedMessagesTest#declinesIfTheSessionCanStoreOnlyPositions).
                 && (!context.writer.isStored() || context.loop.sessions.storesSentAhead())
+                // The routes may have ended with the lease, so earlier messages may be unannounced
+                // (OfferedMessagesTest#declinesWhileTheLeaseIsInDoubt).
                 && !context.loop.scheduler.awaitsLease()
+                // The message may answer a message of the client, and must follow that PUBACK
+                // (OfferedMessagesTest#declinesWhileTheClientAwaitsAPubAckAndHurriesThat).
                 && !context.output.awaitsAck()
+                // The messages in flight of the last connection come first
+                // (OfferedMessagesTest#declinesWhileAMessageOfTheLastConnectionCannotBeRead).
                 && window.resender() == null
                 && window.room() > 0
+                // The offer may have waited for the event loop. If the session has sent a message since, that may have
+                // been this message, from its queue
+                // (OfferedMessagesTest#declinesAMessageThatItMayHaveSentFromItsQueue). If it has got a subscription
+                // since, it may need an earlier message of the sender that it was not offered
+                // (OfferedMessagesTest#declinesIfASubscriptionIsNewerThanAnUnannouncedMessage).
                 && sources.isIdleSince(offer.sinceNanos())
+                // A stored message may be the same as a message that awaits its place
+                // (OfferedMessagesTest#declinesAStoredMessageThatMayBeOneWithoutAPlace).
                 && (offer.storedAt() < 0
                         ? merges.areAtEnd(offer.broker())
                         : hold == null && merges.isNext(subscription, offer.broker(), offer.storedAt()));
     }
 
+    /**
+     * One copy would have to serve several subscriptions, which only the queues can record.
+     * See {@code OfferedMessagesTest#declinesAMessageThatAnotherFilterMatchesToo}.
+     */
     private boolean overlaps(QueueSubscription subscription, Offer offer) {
         return !merges.overlapping(subscription, offer.message(), Long.MAX_VALUE, offer.broker())
                 .isEmpty();
@@ -138,6 +162,8 @@ final class OfferedMessages {
         if (hold == null) {
             return;
         }
+        // An acknowledged message stays here until it has its place, and a later message may have its packet id by
+        // then.
         for (Iterator<Sent> latestFirst = hold.sent.descendingIterator(); latestFirst.hasNext(); ) {
             Sent sent = latestFirst.next();
             if (sent.delivery.packetId() == packetId) {
@@ -151,12 +177,20 @@ final class OfferedMessages {
 
     private void placed(Hold held, Sent sent, Place place) {
         sent.place = place;
+        // Places can come in any order. Messages in flight are recorded in the order of their sending, in which the
+        // next connection repeats them
+        // (OfferedMessagesTest#recordsMessagesInFlightInTheOrderOfTheirSending_MQTT_4_6_0_1). An acknowledged message
+        // is not repeated, and need not wait
+        // (OfferedMessagesTest#recordsAnAcknowledgedMessageWithoutWaitingForEarlierOnes). Neither does a place that
+        // comes after checkLater has given up: the queue may read the entry at any moment.
         if (sent.isAcknowledged || held != hold) {
             record(held, sent);
         }
         while (!held.sent.isEmpty() && held.sent.element().place != null) {
             record(held, held.sent.remove());
         }
+        // The late place of a wait that was given up must not end the present wait
+        // (OfferedMessagesTest#aPlaceThatComesAfterTheWaitIsRecordedAndEndsNoLaterWait).
         if (held.sent.isEmpty() && held == hold) {
             end(held);
         }
@@ -165,6 +199,9 @@ final class OfferedMessages {
     /** Stores in one write that the queue has passed the message, and that it is in flight. */
     private void record(Hold held, Sent sent) {
         Place place = sent.place;
+        // NOWHERE: the write has failed, and the publisher will send the message again
+        // (OfferedMessagesTest#recordsNothingForAMessageThatWasNotStored). If the session has ended and the wait is
+        // over, its last changes are gone, and nothing can be added.
         if (sent.isRecorded || place == null || place.equals(Place.NOWHERE) || (held != hold && context.isClosed())) {
             return;
         }
@@ -176,6 +213,9 @@ final class OfferedMessages {
             context.omissions.report(OmittedMessages.refused(source, sent.refusal));
         }
         Delivery placed = new Delivery(sent.delivery.packetId(), Qos.AT_LEAST_ONCE, false, source);
+        // The connection has ended before the place came, and its writer is closed. The last changes wait for the
+        // place, or the next connection would find the message in its queue, and send it again
+        // (OfferedMessagesTest#addsALatePlaceToTheLastChangesOfTheConnection).
         if (context.isClosed()) {
             QueueDelivery queue = subscription.at(place.broker());
             queue.sentAlready(place.position());
@@ -186,6 +226,8 @@ final class OfferedMessages {
             return;
         }
         window.place(sent.delivery, placed);
+        // After an UNSUBSCRIBE the message stays in flight, but its queue must get no position again
+        // (OfferedMessagesTest#storesNoPositionOfASubscriptionThatHasEnded).
         if (!subscription.isClosed()) {
             QueueDelivery queue = subscription.at(place.broker());
             queue.sentAlready(place.position());
@@ -198,7 +240,10 @@ final class OfferedMessages {
         return hold != null;
     }
 
-    /** Runs a task when no place is awaited, also after the end of the session. It gets what the writer has missed. */
+    /**
+     * Runs a task when no place is awaited, also after the end of the session. The task gets the changes that came too
+     * late for the writer.
+     */
     void afterPlaces(Consumer<List<SessionChange>> task) {
         Hold held = hold;
         if (held == null) {
@@ -209,7 +254,10 @@ final class OfferedMessages {
         }
     }
 
-    /** Something waits for the places. */
+    /**
+     * Something waits for the places. Asks the senders to write at once, and starts to watch them. Only the first call
+     * has an effect.
+     */
     void hurry() {
         Hold held = hold;
         if (held != null && held.check == null) {
@@ -218,7 +266,11 @@ final class OfferedMessages {
         }
     }
 
-    /** A slow broker is awaited. After a failure, the session goes on without the places, and a message may come again. */
+    /**
+     * A slow broker is awaited, or the message would come twice. After a failure the place may never come: then the
+     * session goes on without it, and the message may come again.
+     * See {@code OfferedMessagesTest#waitsForASlowBrokerButNotAfterAFailure}.
+     */
     private void checkLater(Hold held) {
         held.check = context.schedule(context.loop.settings.takeoverTimeout(), () -> {
             if (held.sent.stream()

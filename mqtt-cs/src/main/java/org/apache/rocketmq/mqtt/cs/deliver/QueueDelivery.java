@@ -40,7 +40,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     private final Merge merge;
     private final SentAhead sentAhead = new SentAhead();
 
-    // These two belong to the merge.
+    // The places of this queue in the two heaps of its merge.
     final PositionHeap.Entry<QueueDelivery> entry = new PositionHeap.Entry<>(this);
     final PositionHeap.Entry<QueueDelivery> entryAtMostOnce = new PositionHeap.Entry<>(this);
 
@@ -75,7 +75,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         SKIPPED,
         /** The rules deny the message. It counts as work, because a whole fleet may pass it. */
         WITHHELD,
-        /** The message waits for its retry delay, for those that are {@link RecordedAhead}, for the end of its subscription, or for the {@link BacklogTrimmer}. */
+        /**
+         * The message waits for its retry delay, for the messages that are {@link RecordedAhead}, for the end of its
+         * subscription, or for the {@link BacklogTrimmer}.
+         */
         DELAYED,
         /** Another queue has yet to read the same message, and has become the earliest one. */
         LEFT_TO_OVERLAP,
@@ -151,14 +154,17 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         return position < sentUpTo() || sentAhead.contains(position);
     }
 
-    /** The client has got the message at a log position in another way. */
+    /**
+     * The client has got the message at a log position in another way: for an overlapping filter, as an offer, or on an
+     * earlier connection. The cursor will skip it. A position that the cursor has passed needs no note.
+     */
     void sentAlready(long position) {
         if (position >= sentUpTo()) {
             sentAhead.add(position);
         }
     }
 
-    /** See {@link Cursor#reachedOffset}. */
+    /** See {@link Cursor#reachedOffset}. While a new cursor has passed nothing, the offset of the last cursor holds. */
     long reachedOffset() {
         return cursor == null || cursor.reachedOffset() < 0 ? reachedOffset : cursor.reachedOffset();
     }
@@ -180,6 +186,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             cursor = new Cursor(context, queue, Math.max(subscription.from.at(broker), sentUpTo), sentAhead, this);
         }
         cursor.use(queue);
+        // The retry queue. The client may have acknowledged a message while its copy was on the way here.
         if (!subscription.isOrdered) {
             copies().add(queue.window());
             skipUnwantedCopies();
@@ -187,7 +194,11 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         onReady();
     }
 
-    /** Returns false if the cursor still has messages to pass, or is that of a retry queue. */
+    /**
+     * Frees the cursor of an idle queue; the next cursor continues at its position. Returns false if the cursor still
+     * has messages to pass: nothing would announce them again.
+     * See {@code CursorTest#isReleasedOnlyAtTheEndAndItsSuccessorContinuesThere}. The retry queue keeps its cursor.
+     */
     boolean releaseCursor() {
         if (cursor != null && copies == null && cursor.nextPosition() == Cursor.NONE) {
             sentUpTo = sentUpTo();
@@ -203,7 +214,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     @Override
     public void onReady() {
         if (merge.stopReason != MessageSource.StopReason.IDLE) {
-            // A session that must wait still passes the messages that it got from memory: they are no backlog.
+            // The merge waits for the socket or the window, and may get no turn for a long time. Meanwhile the entries
+            // of early messages are read. The cursor passes them now, or they would count as a backlog, and be fetched
+            // again once they have left the memory
+            // (QueueDeliveryTest#aSessionWithAFullSocketPassesWhatItGotFromMemory).
             passSent();
         }
         changed();
@@ -221,6 +235,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     @Override
     public void onMoved() {
+        // An UNSUBSCRIBE has written the end of the subscription, which delivers until that is stored. A position that
+        // followed would create the queue in the stored session again
+        // (MetadataOutageTest#aSubscriptionDeliversUntilItsEndIsStored).
         if (!subscription.isEnding) {
             context.writer.progressed(this);
             storeKnownEntryIfDue();
@@ -231,14 +248,19 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     void qosChanges() {
-        onMoved(); // messages that were skipped at QoS 0 did not move the stored position, and would come with the new
-        // QoS
+        // A resumed subscription with QoS 0 has skipped the messages of its absence without storing its position. If
+        // only the higher QoS were stored, the next connection would find these messages, and now send them
+        // (QueueDeliveryTest#storesThePositionBehindSkippedMessagesOnlyWhenTheQosChanges).
+        onMoved();
         if (window.reserved != null) {
             window.reserved.withdraw(queue());
         }
     }
 
-    /** The end of the connection is too late for that if the gateway crashes. */
+    /**
+     * Stores the known entry now and then, because a crash would lose what only the end of the connection stores.
+     * See {@code QueueDeliveryTest#storesANewKnownEntryAtMostEveryTenSeconds}.
+     */
     private void storeKnownEntryIfDue() {
         if (context.writer.isStored() && !subscription.hasOtherReaders()) {
             long now = context.loop.host.nanos();
@@ -250,21 +272,33 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     @Override
     public void onEndOfWindow(SharedQueue queue, long offset) {
+        // The queue may then free the entries of its window. Another session of the loop could still need them
+        // (QueueDeliveryTest#aQueueWithOtherReadersKeepsItsWindowAndGetsNoKnownEntry).
         if (subscription.isOrdered && !subscription.hasOtherReaders()) {
             queue.reached(offset);
         }
     }
 
-    /** See {@link Cursor#nextPosition}. */
+    /**
+     * See {@link Cursor#nextPosition}. Other queues must not send a message behind this position. Without its route,
+     * the queue may have messages that no gateway announces, so the position then ends where the broker was last asked.
+     */
     long nextPosition() {
         long position = Math.min(
                 cursor == null ? Math.max(subscription.expectedFrom(broker, checkedTo), sentUpTo) : cursor.nextPosition(),
                 unroutedFrom());
+        // A queue that was given up counts again as soon as it has a message, or expects none. Otherwise the other
+        // queues would overtake it for the rest of the connection
+        // (OrderAcrossQueuesTest#waitsAgainForAQueueThatHasRecovered).
         isUnreadable = isUnreadable && position != Cursor.NONE && seekNext() == null;
         return isUnreadable ? Cursor.NONE : position;
     }
 
-    /** Whether the queue is known to have further messages, or is being asked for them. */
+    /**
+     * Whether the queue is known to have further messages, or is being asked for them. Other brokers wait for these, so
+     * a queue that is paused or given up does not count.
+     * See {@code BrokerMergeTest#waitsForNoBacklogOfAPausedSubscription}.
+     */
     boolean expectsMessages() {
         return !isUnreadable
                 && !subscription.isPaused()
@@ -305,15 +339,25 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
     }
 
-    /** The other queues stop waiting for this one until it has a message. Returns false if it has one, or expects none. */
+    /**
+     * The other queues stop waiting for this queue until it has a message. Returns false if it has a message, or
+     * expects none.
+     */
     boolean giveUpWaiting() {
+        // A queue that has yet to fetch, or is skipping a backlog, may only wait behind the unreadable queue. If it
+        // were given up too, the readable queues would overtake each other
+        // (OrderAcrossQueuesTest#keepsTheOrderOfTheOtherQueuesWhenItGivesUpOne).
         boolean awaitsItsTurn = seekNext() != null || (cursor != null && (cursor.needsFetch() || cursor.isSkipping()));
         boolean isStuck = !awaitsItsTurn && nextPosition() != Cursor.NONE;
         isUnreadable |= isStuck;
         return isStuck;
     }
 
-    /** Whether the next message needs room in the in-flight window, or must be fetched and may need it. */
+    /**
+     * Whether the next message needs room in the in-flight window, or must be fetched and may need it. A subscription
+     * with QoS 0 fetches although the window is full.
+     * See {@code BrokerMergeTest#aFilterWithQos0FetchesWhileTheWindowIsFull}.
+     */
     boolean needsWindow() {
         StoredMessage next = seekNext();
         return next == null
@@ -321,13 +365,18 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                 : qosOf(next, overlapping(next)) != Qos.AT_MOST_ONCE;
     }
 
-    /** Like {@link #nextPosition}, for the messages of QoS 0 behind one that {@linkplain #needsWindow waits}. */
+    /**
+     * Like {@link #nextPosition}, for the messages of QoS 0 behind a message that {@linkplain #needsWindow waits}.
+     * Messages of QoS 0 in other queues must not overtake them. A named queue sends nothing with QoS 0.
+     */
     long nextPositionAtMostOnce() {
         if (context.receiver.acknowledgesAll()) {
             return Cursor.NONE;
         }
         Cursor source = Objects.requireNonNull(cursor);
-        // The first message waits for an overlapping subscription, but later ones of any QoS may be sent with QoS 0.
+        // A subscription with QoS 0 waits only because its first message also matches a filter with a higher QoS. Its
+        // later messages go out with QoS 0 however they were published, so each of them counts
+        // (OrderAcrossQueuesTest#keepsTheOrderOfQos0BehindAnOverlapThatWaitsForTheWindow).
         return subscription.granted == Qos.AT_MOST_ONCE && source.mayHaveFurther()
                 ? source.nextPosition()
                 : source.nextPositionAtMostOnce(subscription.presentSince(broker));
@@ -341,7 +390,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         return cursor != null && cursor.isReading();
     }
 
-    /** Whether the last {@link #nextPosition} was no exact one, and only a fetch can tell it. */
+    /**
+     * Whether the last {@link #nextPosition} was only a lower limit, and a fetch must tell the real position. A queue
+     * that was given up must fetch too: only a message ends that state.
+     */
     boolean mustFetchPosition() {
         return cursor != null && cursor.needsFetch() && (isUnreadable || !cursor.hasSeenNext());
     }
@@ -355,6 +407,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             skipper.skip(subscription.unwanted(broker), this::discardedBy, merge::advanced);
             return true;
         }
+        // With a full window, fetched messages of QoS 1 and 2 would only occupy memory until the client answers
+        // (BrokerMergeTest#aQueueWithQos1FetchesOnlyWhenTheWindowHasRoom).
         int room = subscription.granted == Qos.AT_MOST_ONCE ? Integer.MAX_VALUE : merge.room();
         if (room > 0) {
             cursor.fetch(room, context.output.writableBytes());
@@ -387,6 +441,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (context.receiver.acknowledgesAll()) {
             return Qos.AT_LEAST_ONCE;
         }
+        // A crashed gateway may have sent the message with the reserved packet id. It must come again with that id and
+        // QoS 2, even if the client has lowered its QoS since, or the client would get it twice
+        // (ReservedIdTest#theRepeatKeepsItsQos).
         if (mayHaveSent(stored, others)) {
             return Qos.EXACTLY_ONCE;
         }
@@ -422,15 +479,21 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         Cursor source = Objects.requireNonNull(cursor);
         isUnreadable = false;
         List<QueueDelivery> others = overlapping(next);
+        // The queues of the matching filters do not know that this queue has the message, and may have sent it already.
+        // So this queue leaves the one copy to them [MQTT-3.3.5-1]
+        // (QueueDeliveryTest#aMessageThatAServiceHasAlsoAddressedToAQueueComesOnce_MQTT_3_3_5_1).
         if (!others.isEmpty() && isOnlyNamed(next)) {
-            skip(next); // the filters that match deliver the one copy [MQTT-3.3.5-1]
+            skip(next);
             return Result.SKIPPED;
         }
         Qos qos = qosOf(next, others);
         Omission omission = subscription.omission(next, qos, broker);
+        // The trimmer has looked at the backlog up to some message. Behind that, it has nothing to say.
         if (trimmer != null && trimmer.endsBefore(next)) {
             closeTrimmer();
         }
+        // A limit keeps only the newest messages of this topic. Whether this message is among them depends on the later
+        // ones, so it waits while the trimmer reads those (BacklogLimitsTest#eachRuleCountsItsOwnTopicsOfAQueue).
         if (omission == null
                 && subscription.isOrdered
                 && context.loop.limits.keepsNewest(next.message().topic())) {
@@ -444,14 +507,18 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             omit(source, next, omission);
             return omission == Omission.DENIED ? Result.WITHHELD : Result.SKIPPED;
         }
+        // A message of QoS 2 waits for a write. That write would follow the one that ends the subscription, so the
+        // message would follow the UNSUBACK. It stays in the queue
+        // (QueueDeliveryTest#aSubscriptionThatEndsStoresNoPositionAndSendsNoQos2).
         if (subscription.isEnding && qos == Qos.EXACTLY_ONCE) {
-            return Result.DELAYED; // it would be recorded after the end, and follow the UNSUBACK
+            return Result.DELAYED;
         }
         if (isRetry(next)) {
             copies().startDelay(next, subscription.mayBeOfAbsence(next, broker));
             if (copies().isDelayed()) {
                 return Result.DELAYED;
             }
+            // The client has acknowledged the original while this copy waited.
             if (copies().take(next)) {
                 context.meters.acknowledgedCopies.increment();
                 skip(next);
@@ -461,6 +528,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (qos != Qos.AT_MOST_ONCE && merge.room() == 0) {
             return Result.WINDOW_FULL;
         }
+        // Overlapping queues must have read the message before it is sent: see storesOnlyPositions
+        // (OrderAcrossQueuesTest#formerFormatsStoreThePositionsOfAllOverlappingFiltersBeforeAMessageOfQos2).
         boolean passesTogether = qos == Qos.EXACTLY_ONCE && !others.isEmpty() && storesOnlyPositions();
         QueueDelivery unread = passesTogether ? firstWithout(next, others) : null;
         if (unread != null) {
@@ -468,10 +537,14 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             return Result.LEFT_TO_OVERLAP;
         }
         boolean mustWait = window.mustWaitAhead(qos, queue());
+        // No window limits messages of QoS 0, so a whole backlog would gather in memory behind one message that is
+        // recorded ahead (QueueDeliveryTest#atMostOneWindowOfQos0WaitsBehindAMessageThatIsRecordedAhead).
         if (mustWait && qos == Qos.AT_MOST_ONCE && window.ahead().isFullOfAtMostOnce()) {
             window.ahead().wakeAfterSend(merge, merge::ready);
             return Result.DELAYED;
         }
+        // An early message may have overtaken unread entries, so it does not show that the broker lacks the message for
+        // which an id is reserved.
         if (source.isEarly()) {
             context.meters.early.increment();
         } else if (window.reserved != null && window.reserved.isInherited()) {
@@ -484,8 +557,13 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         for (QueueDelivery overlap : others) {
             overlap.subscription.deliveredLive(next.message());
             overlap.sentAlready(next.commitLogOffset());
+            // The next write must say that the other queue has passed the message too. Otherwise the next connection
+            // would get it again from there
+            // (OrderAcrossQueuesTest#storesThatAnUnreadableOverlappingFilterHasPassedAMessageOfQos2).
             overlap.onMoved();
             if (passesTogether) {
+                // The write has only positions, so the position must be behind the message
+                // (QueueDeliveryTest#formerFormatsMoveTheOverlappingQueueBeforeTheRecordOfQos2).
                 overlap.passSent();
             }
         }
@@ -493,7 +571,11 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         return Result.SENT;
     }
 
-    /** Whether a service has named this queue for a topic that its filter does not match, and those that do get it anyway. */
+    /**
+     * Whether a service has named this queue for a topic that its filter does not match, and the queues of the matching
+     * filters have the message anyway. They do not if the gateways have not routed it.
+     * See {@code QueueDeliveryTest#aNamedQueueDeliversAMessageThatWasNotRoutedToTheFiltersThatMatch}.
+     */
     private boolean isOnlyNamed(StoredMessage stored) {
         TopicName topic = stored.message().topic();
         return stored.isRouted()
@@ -502,7 +584,11 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                 && topic.addressee() == null;
     }
 
-    /** Looks only when the message could be sent. A subscriber that takes its messages in time loses none. */
+    /**
+     * Lets the trimmer read the messages behind this one. Only a message that has waited can be displaced, so a
+     * subscriber that keeps up loses none. See {@code BacklogLimitsTest#aClientThatKeepsUpGetsAllAndASlowOneTheLatest}.
+     * The trimmer looks only when the message could be sent, because newer messages can come while the window is full.
+     */
     private void lookAhead(Cursor source, StoredMessage next, Qos qos) {
         boolean hasWaited = subscription.mayBeOfAbsence(next, broker)
                 || context.loop.host.millis() - next.storedAtMillis() >= Expiry.GRACE_MILLIS;
@@ -535,14 +621,18 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     /**
-     * With {@code compatibleWith=d44a9946}, a session stores only the positions of its queues. So all queues with a message
-     * of QoS 2 must pass it together, or the next connection would get it again from one of them [MQTT-4.3.3-1].
+     * With {@code compatibleWith=d44a9946}, a session stores only the positions of its queues, and not what it has sent
+     * ahead of them. Say that filter A sends a message of QoS 2, and filter B has not read it yet. The next connection
+     * would get it again from B [MQTT-4.3.3-1]. So all queues with that message must pass it in the same write.
      */
     private boolean storesOnlyPositions() {
         return context.writer.isStored() && !context.loop.sessions.storesSentAhead();
     }
 
-    /** The first overlapping queue that has yet to read a message; null if there is none. */
+    /**
+     * The first overlapping queue that has yet to read a message; null if there is none. A paused queue would never get
+     * its turn to read, and a queue whose next position is later has passed the message.
+     */
     private static @Nullable QueueDelivery firstWithout(StoredMessage next, List<QueueDelivery> others) {
         for (QueueDelivery overlap : others) {
             if (!overlap.subscription.isPaused() && overlap.seekNext() == null && overlap.nextPosition() <= next.commitLogOffset()) {
@@ -581,14 +671,21 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         } else if (reserved == null) {
             context.output.write(message);
         } else if (context.output.isWaiting() || context.output.awaitsAck()) {
-            // meanwhile the client may answer the copy of its last connection
+            // The reserved id needs no write, but the message must not overtake waiting messages or a PUBACK. While it
+            // waits, the client may answer the copy that its last connection got. After that PUBREC and its PUBREL, the
+            // client would take the message for a new one
+            // (QueueDeliveryTest#aMessageWithAReservedIdWaitsForAPubAckAndIsNotSentAfterItsPubRec).
             context.output.writeWhenMoved(message, () -> window.inflight().isUnchanged(reserved));
         } else {
             context.output.writeRecorded(message);
         }
     }
 
-    /** Does not wait for their turn: the next connection would not know that the client has acknowledged them. */
+    /**
+     * Skips the copies in the retry queue whose originals the client has acknowledged late. Only this connection knows
+     * of the acknowledgement. If a copy waited for its turn and the connection ended, the next connection would get it.
+     * See {@code AckTimeoutsTest#theNextConnectionGetsNoCopyOfAMessageAcknowledgedLate}.
+     */
     private void skipUnwantedCopies() {
         List<Long> unwanted = copies().removeUnwanted(Math.max(sentUpTo(), subscription.from.at(broker)));
         if (!unwanted.isEmpty()) {
@@ -614,6 +711,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     private void omit(Cursor source, StoredMessage message, Omission why) {
+        // A partial subscription is meant to leave these topics out, so they do not count as discarded
+        // (ChangedRightsTest#aPartialSubscriptionStaysRestrictedAfterAMove).
         if (why == Omission.DENIED && subscription.withholds(message)) {
             context.meters.withheld.increment();
         } else {
@@ -630,15 +729,22 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             omissions.report(message, why, source.isEarly());
         }
         if (isRetry(message)) {
+            // A late acknowledgement that belongs to this copy would otherwise hide the copy of the next equal message
+            // (AckTimeoutsTest#anExpiredCopyLeavesNothingBehindForTheNextEqualMessage).
             copies().take(message);
         }
         source.advance(message);
+        // After many such messages in a row, the store jumps over the rest without reading them. It must not while the
+        // session looks for the message with the reserved id: the client needs a PUBREL if that message is omitted.
         if (subscription.isOrdered
                 && BacklogSkipper.covers(why)
                 && (window.reserved == null || !window.reserved.searches(queue(), broker))) {
             skipper = skipper == null ? new BacklogSkipper(context, source, queue(), broker) : skipper;
             skipper.dropped(why);
         }
+        // The next connection would skip a message of the absence again, so that needs no write. Any other omission
+        // must be stored: its reason may be gone by then
+        // (QueueDeliveryTest#storesThePositionBehindSkippedMessagesOnlyWhenTheQosChanges).
         if (why != Omission.STORED_WHILE_AWAY && why != Omission.AWAY_AT_QOS_0) {
             onMoved();
             if (window.reserved != null && !subscription.isEnding) {

@@ -83,6 +83,8 @@ public final class QueueSubscription extends SubscriptionTerms {
 
     /** Sets the QoS and the options for the following messages. The position in the queue stays. */
     public void grant(Subscription subscription) {
+        // A SUBSCRIBE that changes nothing would let each merge compute the positions of all its queues again. The
+        // first call has no filter yet, and must add it.
         if (filter != null && granted == subscription.qos() && options.get(0).equals(subscription.options())) {
             return;
         }
@@ -111,6 +113,10 @@ public final class QueueSubscription extends SubscriptionTerms {
         }
     }
 
+    /**
+     * An offer can come twice, so it needs QoS 1. The QoS may have been lowered since the sender asked.
+     * See {@code OfferedMessagesTest#declinesAfterTheQosWasLowered}. Only the ordered queues of clients take offers.
+     */
     @Override
     boolean takesOffers() {
         return isOrdered && granted != Qos.AT_MOST_ONCE && context.receiver.isClient();
@@ -121,8 +127,16 @@ public final class QueueSubscription extends SubscriptionTerms {
         PortCall.run(() -> session.offered(this, offer), context.owner);
     }
 
-    /** Whether an offered message can be sent now, and with QoS 1. */
+    /**
+     * Whether an offered message can be sent now, and with QoS 1. In all other cases the message comes through the
+     * queue, which knows how to wait or to omit it.
+     *
+     * <p>During a pause it would precede the SUBACK. See {@code OfferedMessagesTest#declinesBeforeTheSubAck}. With
+     * unfinished queries it would overtake the retained messages. A subscription that ends could not store that it has
+     * sent it. See {@code OfferedMessagesTest#declinesWhileTheSubscriptionEnds}.
+     */
     boolean takes(Offer offer) {
+        // The message has no position yet. It will be behind the start and the absence.
         StoredMessage unplaced = new StoredMessage(offer.message(), -1, Long.MAX_VALUE, context.loop.host.millis());
         return takesOffers()
                 && !isPaused()
@@ -137,14 +151,17 @@ public final class QueueSubscription extends SubscriptionTerms {
         return delivery == null || delivery.releaseCursor();
     }
 
-    /** The other queues of the session may have waited for messages of this one. */
+    /** The store has found no messages. The other queues of the session may have waited for this queue. */
     @Override
     void nothingNew() {
         changed();
         session.mergeAgain();
     }
 
-    /** Until {@link #routed}, the session asks the broker whether this queue has messages before those of others. */
+    /**
+     * Until {@link #routed}, other gateways do not announce the messages of this queue. So before the session sends a
+     * message of another queue, it asks the broker whether this queue has an earlier one.
+     */
     public void awaitRoute() {
         lacksRoute = true;
         changed();
@@ -189,13 +206,21 @@ public final class QueueSubscription extends SubscriptionTerms {
         return delivery == null ? expectedFrom(broker, 0) : delivery.nextPosition();
     }
 
-    /** Whether no connection has got the message at a log position, and all earlier ones are announced. */
+    /**
+     * Whether a stored message may be sent as an offer. It must be behind the start, and not sent yet: its queue may
+     * have been faster than the offer. See {@code OfferedMessagesTest#declinesAStoredMessageThatItHasPassed}. Without
+     * the route, the queue may have an earlier message that was not announced.
+     * See {@code OfferedMessagesTest#declinesAStoredMessageWithoutItsRoute}.
+     */
     boolean lacks(String broker, long position) {
         QueueDelivery delivery = find(broker);
         return !lacksRoute && position >= from.at(broker) && (delivery == null || !delivery.hasSent(position));
     }
 
-    /** Whether all known messages before a point were sent or omitted. */
+    /**
+     * Whether all known messages before a point were sent or omitted. A queue that was given up reports no next
+     * position, although it still has messages. See {@code QueueDeliveryTest#anUnreadableQueueHasNotPassedItsMessages}.
+     */
     public boolean hasPassed(StartPoint point) {
         return point.marks().entrySet().stream().allMatch(end -> nextPosition(end.getKey()) >= end.getValue())
                 && deliveries.stream().noneMatch(QueueDelivery::isUnreadable);
@@ -212,7 +237,9 @@ public final class QueueSubscription extends SubscriptionTerms {
     /** Tells a count what {@link #omission} will decide, apart from expiry and limits. */
     UnreadQueue unread(StartPoint known) {
         UnreadQueue all = UnreadQueue.of(queue, filter, position());
-        if (isRestricted() || !isOrdered) { // the client may have acknowledged the original of a retry
+        // The count is only a limit: the rights decide for each topic, and the client may have acknowledged the
+        // original of a retry.
+        if (isRestricted() || !isOrdered) {
             all = all.and(MessageRule.SOME);
         }
         if (options.get(0).noLocal()) {
@@ -226,6 +253,7 @@ public final class QueueSubscription extends SubscriptionTerms {
     void show(String broker, QueueTally tally) {
         QueueDelivery delivery = find(broker);
         boolean hasCursor = delivery != null && delivery.show(tally);
+        // The broker may have messages that are not in memory, so the count must ask it.
         if (lacksRoute || (!hasCursor && expectedFrom(broker, 0) != Cursor.NONE)) {
             tally.leaveOut(0);
         }
@@ -256,7 +284,11 @@ public final class QueueSubscription extends SubscriptionTerms {
         return reached;
     }
 
-    /** Whether its start point is still its position, at all brokers of the given point. */
+    /**
+     * Whether the start point is still the position, at all brokers of the given point. A move then has nothing to
+     * store. A broker that is newer than the subscription is missing in the start point, and the next gateway would
+     * read it from its beginning. See {@code MoveTest#skipsTheOldMessagesOfABrokerThatHasComeSinceItsSubscription}.
+     */
     boolean isAtStart(StartPoint brokers) {
         for (QueueDelivery delivery : deliveries) {
             if (delivery.isUsed()) {

@@ -116,6 +116,9 @@ final class QueueWatch implements QueueListener, Offer.Taker {
     }
 
     void add(Subscriber subscription) {
+        // The store was asked only for messages from the present start on. A session that needs older ones makes the
+        // watch ask again (EventLoopDeliveryTest#watchesFromTheEarliestStartPoint). The new interest opens before the
+        // old one closes, so the queue keeps its reader.
         if (!covers(subscription.from) || (subscription.isResumed() && !includesStored)) {
             from = earliest(subscription.from);
             includesStored |= subscription.isResumed();
@@ -161,7 +164,10 @@ final class QueueWatch implements QueueListener, Offer.Taker {
         return subscriptions.size() == 1;
     }
 
-    /** Several subscribers share the work of a message that they get from the queue. */
+    /**
+     * Only a single subscriber gets offers. Several subscribers share the work of a message that they get from the
+     * queue. See {@code OfferedMessagesTest#onlyAQueueWithOneSubscriptionOfQos1Or2IsOfferedMessages}.
+     */
     private void updateOffers() {
         takesOffers = hasOneSubscription() && subscriptions.get(0).takesOffers();
     }
@@ -198,6 +204,8 @@ final class QueueWatch implements QueueListener, Offer.Taker {
     @Override
     public boolean onIdle(SharedQueue queue, long position) {
         String broker = queue.broker();
+        // A subscriber that has messages to pass still needs this queue. With several subscribers, one could release it
+        // and the next refuse (QueueDeliveryTest#anIdleQueueIsReleasedOnlyIfItsOnlySubscriberHasPassedAll).
         if (!hasOneSubscription() || !subscriptions.get(0).release(broker)) {
             return false;
         }
@@ -210,7 +218,12 @@ final class QueueWatch implements QueueListener, Offer.Taker {
         return true;
     }
 
-    /** A session keeps the position of the queue, and must learn of a change before it sends another queue's message. */
+    /**
+     * A merge keeps the position of this queue in its heap. The notification of a new message may wait for the event
+     * loop, while the merge sends a later message of another queue. So the next {@link #onChange} puts the watch into a
+     * list that each merge looks at first.
+     * See {@code OrderAcrossQueuesTest#doesNotLookAtIdleQueuesAndStillWaitsForThem}.
+     */
     void reportNextChange() {
         if (!awaitsChange) {
             awaitsChange = true;

@@ -16,12 +16,14 @@ import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
 
 /**
- * Messages that have their packet ids, but wait for room in the window [MQTT5-3.3.4-9]. The write that records a PUBREC
- * also records the message that will take its place, so that this one can be sent as soon as the PUBCOMP arrives. The
- * session store has them as messages in flight. Messages of QoS 0 of the same queues wait between them, and so do all
- * later ones of QoS 0.
+ * Messages that have their packet ids, but wait for room in the window [MQTT5-3.3.4-9]. With a full window of QoS 2,
+ * each message would wait for two writes: that of a PUBREC, and after the PUBCOMP its own. So the write of the PUBREC
+ * also records the message that will take the place, which is sent as soon as the PUBCOMP arrives.
+ * See {@code RecordedAheadTest#aWindowNeedsOneWrite_MQTT5_3_3_4_9}.
  *
- * <p>Keeps at most one window of each kind. Event loop only; ends with the session.
+ * <p>The session store has these messages as in flight. Messages of QoS 0 of the same queues wait between them, and so
+ * do all later messages of QoS 0. Keeps at most one window of QoS 0, and one of higher QoS. Event loop only; ends with
+ * the session.
  */
 final class RecordedAhead {
 
@@ -32,7 +34,7 @@ final class RecordedAhead {
     private final Runnable onEmpty;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
-    /** Their next messages have QoS 0, and are too many. */
+    /** The sources whose next message has QoS 0, while too many of these wait. */
     private final Map<MessageSource, Runnable> heldUp = new LinkedHashMap<>(0);
 
     private int atMostOnce;
@@ -71,12 +73,14 @@ final class RecordedAhead {
         this.onEmpty = onEmpty;
     }
 
-    /** One of QoS 1 or 2 must be in flight, and the writer must have it. */
+    /** A message of QoS 1 or 2 must be in flight already, and the writer must have it. */
     void add(OutgoingMessage message) {
         CachedMessage content = context.loop.cache.keep(message.message(), message.source());
         Waiting next = new Waiting(message.with(content.head()), content, message.endOfWait(context.loop.host));
         waiting.add(next);
         atMostOnce += next.isAtMostOnce() ? 1 : 0;
+        // The message may answer a message of the client, and must follow that PUBACK
+        // (QueueDeliveryTest#aMessageThatIsRecordedAheadWaitsForAPubAck).
         if (context.output.awaitsAck()) {
             next.awaitsAck = true;
             context.output.afterAck(() -> {
@@ -84,6 +88,8 @@ final class RecordedAhead {
                 proceed();
             });
         }
+        // Another PUBCOMP can make room before this message is recorded. Sent then, it would come twice after a crash
+        // (RecordedAheadTest#aMessageWaitsForItsRecordAlsoIfTheWindowHasRoom).
         if (message.qos() == Qos.EXACTLY_ONCE) {
             next.mustBeRecorded = true;
             context.writer.flush(() -> {
@@ -121,7 +127,11 @@ final class RecordedAhead {
         return atMostOnce > 0;
     }
 
-    /** Lets the messages of QoS 0 overtake the others, because they cannot move with the connection. */
+    /**
+     * Before a move, lets the messages of QoS 0 overtake the others. Their queues have passed them and they are not in
+     * flight, so the next gateway would never send them.
+     * See {@code RecordedAheadTest#theyMoveWithAClientThatDoesNotAnswer}.
+     */
     void sendAtMostOnce() {
         for (Waiting each : List.copyOf(waiting)) {
             Message whole = each.isAtMostOnce() ? each.content.get() : null;
@@ -159,9 +169,11 @@ final class RecordedAhead {
                 && !first.mustBeRecorded
                 && !first.awaitsAck
                 && !isRereading
+                // The waiting messages are in flight, but the client does not count them yet.
                 && (first.isAtMostOnce() || inflight.room(waiting.size() - atMostOnce) > 0)
                 && !context.isClosed()
-                && !context.output.isWaiting() // its messages are older
+                // The messages that wait in the output are older.
+                && !context.output.isWaiting()
                 && !context.output.isCongested();
     }
 
@@ -179,6 +191,7 @@ final class RecordedAhead {
     private void wakeSources() {
         heldUp.values().forEach(Runnable::run);
         heldUp.clear();
+        // The window has reported no room as long as a message waited here.
         if (waiting.isEmpty()) {
             onEmpty.run();
         }
@@ -187,6 +200,8 @@ final class RecordedAhead {
     private void sendFirst() {
         Waiting first = waiting.element();
         Message whole = first.content.get();
+        // The memory budget has evicted the payload during the wait. If the broker has deleted it too, it is dropped
+        // below.
         if (whole == null && !first.content.isGone()) {
             isRereading = true;
             context.reread(first.content, () -> {
@@ -197,8 +212,10 @@ final class RecordedAhead {
         }
         waiting.remove();
         atMostOnce -= first.isAtMostOnce() ? 1 : 0;
-        Delivery delivery =
-                inflight.get(first.head.packetId()); // also null if the client has acknowledged it too early
+        // A client can acknowledge a packet id that it was not sent yet. The message is not sent then: after its
+        // PUBREL, the id would stay in use at the client
+        // (QueueDeliveryTest#aMessageThatIsRecordedAheadIsNotSentAfterItsPubRec).
+        Delivery delivery = inflight.get(first.head.packetId());
         if (whole == null) {
             context.meters.gone(first.head.source()).increment();
             if (delivery != null) {

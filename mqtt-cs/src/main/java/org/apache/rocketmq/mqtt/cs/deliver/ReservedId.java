@@ -19,12 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The packet id that a stored session has reserved for the message of QoS 2 that it expects next, so that this message
- * need not wait for a write. The write of a PUBREC stores the reservation, which names the message by its {@link Serial}.
- * No other message gets the id.
+ * need not wait for a write. The write of a PUBREC stores the reservation, which names the message by its
+ * {@link Serial}. No other message gets the id.
  *
- * <p>After a crash, the client may have the message, and the session does not know. So an inherited reservation ends only
- * when the message is sent with its id, or certainly will not be sent: then the client gets a PUBREL [MQTT-4.3.3-2], or the id is retired. See
- * ADR 050. Event loop only; ends with the session.
+ * <p>After a crash, the client may have the message, and the session does not know. So the next connection
+ * <em>inherits</em> the reservation, which ends only when the message is sent with its id, or certainly will not be
+ * sent. In the second case the client gets a PUBREL [MQTT-4.3.3-2], or the id is retired. See ADR 050. Event loop only;
+ * ends with the session.
  */
 final class ReservedId {
     private static final SessionField FIELD = SessionField.RESERVED_ID;
@@ -39,6 +40,7 @@ final class ReservedId {
     /** The message that has the id; null if none has. */
     private @Nullable Expected owner;
 
+    /** Whether the reservation of {@link #owner} is stored. */
     private boolean isWritten;
 
     /** Null unless the reservation is that of an earlier connection. */
@@ -47,9 +49,10 @@ final class ReservedId {
     /** The last message that was written to the field; null if the session has no such field. */
     private @Nullable Expected inField;
 
-    /** The successor of the last message of QoS 2, and whether that message was expected too. */
+    /** The successor of the last message of QoS 2. */
     private @Nullable Expected next;
 
+    /** Whether the last message of QoS 2 was the successor of the one before it. */
     private boolean isSteady;
 
     /** Null unless an inherited reservation has ended, and its PUBREL waits. */
@@ -101,12 +104,15 @@ final class ReservedId {
         for (Map.Entry<String, Long> field : FIELD.valuesIn(state).entrySet()) {
             int packetId = (int) (field.getValue() & 0xFFFF);
             inField = Expected.of(field.getKey(), field.getValue());
+            // The last connection has sent the message, and recorded it afterwards. It is sent again like any message
+            // in flight (ReservedIdTest#aMessageThatWasRecordedEndsItsReservationAfterACrash).
             if (state.inflight().stream().anyMatch(sent -> sent.packetId() == packetId)) {
-                clear(); // the message was recorded
+                clear();
             } else {
                 owner = inField;
                 inheritedAfter = absence;
                 inflight.reserveInherited(packetId);
+                // The subscription has ended or is forbidden now, so no queue will find the message.
                 if (!subscribed.contains(owner.queue)) {
                     unsubscribed(owner.queue);
                 }
@@ -114,7 +120,13 @@ final class ReservedId {
         }
     }
 
-    /** To be called before the write of a PUBREC. */
+    /**
+     * Reserves an id for the successor of the last message. To be called before the write of a PUBREC.
+     *
+     * <p>Where several publishers take turns, the guess would mostly be wrong, so the last guess must have been right.
+     * See {@code ReservedIdTest#anotherSeriesReplacesTheReservationOnlyWithItsSecondMessage}. An inherited reservation
+     * stays, because the client may have its message.
+     */
     void reserve() {
         Expected wanted = next;
         if (wanted == null
@@ -125,6 +137,7 @@ final class ReservedId {
                 || !inflight.reserve()) {
             return;
         }
+        // The field keeps a value for each key, and the next connection must find only one.
         if (inField != null && !inField.key().equals(wanted.key())) {
             context.writer.add(FIELD.removal());
         }
@@ -132,6 +145,7 @@ final class ReservedId {
         inField = wanted;
         isWritten = false;
         context.writer.add(FIELD.put(wanted.key(), wanted.serial.number() << ID_BITS | inflight.reservedId()));
+        // The reservation may have been replaced or withdrawn during the write.
         context.writer.flush(() -> isWritten |= wanted.equals(owner));
     }
 
@@ -139,7 +153,11 @@ final class ReservedId {
         return inheritedAfter != null;
     }
 
-    /** Whether an earlier connection may have sent the message with the reserved id. It then keeps its QoS. */
+    /**
+     * Whether an earlier connection may have sent the message with the reserved id. The message then keeps QoS 2, and
+     * has DUP. A message that was stored after the client came back cannot have been sent.
+     * See {@code ReservedIdTest#aMessageFromAfterTheReconnectIsNoRepeat}.
+     */
     boolean mayHaveSent(Message message, Delivery.Queued source, List<QueueName> overlaps) {
         return inheritedAfter != null
                 && isOwner(message, source, overlaps)
@@ -147,10 +165,16 @@ final class ReservedId {
     }
 
     /**
-     * A message is about to be sent with QoS 2. Returns whether it gets the reserved id. A new reservation serves one
-     * subscription only, so that no other has to be read before it can end.
+     * A message is about to be sent with QoS 2. Ends the reservation if the message gets the id, and returns whether it
+     * does. In each case, its successor is expected next.
      */
     boolean assignTo(Message message, Delivery.Queued source, List<QueueName> overlaps) {
+        // An inherited id always goes to its message, which the client may have. A new reservation must be stored, or a
+        // crash would forget the id (ReservedIdTest#aReservationIsNotUsedBeforeItIsWritten). It serves one subscription
+        // only, so that the next connection has one queue to search
+        // (ReservedIdTest#aMessageForTwoSubscriptionsIsRecordedFirst). Without a lease, the next connection may have
+        // begun already, and would not wait for this one
+        // (QueueDeliveryTest#aReservedIdIsNeitherUsedNorRenewedWhileThatIsNotAllowed).
         boolean isOwner = isOwner(message, source, overlaps)
                 && (inheritedAfter != null || (isWritten && overlaps.isEmpty() && isAllowed.getAsBoolean()));
         Serial serial = overlaps.isEmpty() ? message.serial() : null;
@@ -171,14 +195,22 @@ final class ReservedId {
                 && (expected.queue.equals(source.queue()) || overlaps.contains(expected.queue));
     }
 
-    /** The queue has passed a message without sending it, and the writer knows that. */
+    /**
+     * The queue has passed a message without sending it, and the writer knows that. If it is the expected message, the
+     * client may have it from the last connection, and needs a PUBREL.
+     * See {@code ReservedIdTest#anOmittedMessageReleasesItsId_MQTT_4_3_3_2}.
+     */
     void omitted(Message message, Delivery.Queued source) {
         if (isOwner(message, source, List.of())) {
             endInherited(source.place());
         }
     }
 
-    /** The queue sends a message in its turn. One that follows the expected message shows that the broker lacks it. */
+    /**
+     * The queue sends a message in its turn. A later message of the same series shows that the broker lacks the
+     * expected one. See {@code ReservedIdTest#aLaterMessageOfTheSeriesReleasesTheId_MQTT_4_3_3_2}. The numbers of
+     * another series show nothing. See {@code ReservedIdTest#aHigherNumberOfAnotherSeriesDoesNotReleaseTheId}.
+     */
     void sends(Message message, Delivery.Queued source) {
         Serial serial = message.serial();
         if (owner != null
@@ -195,7 +227,12 @@ final class ReservedId {
         return inheritedAfter != null && owner != null && owner.isIn(queue, broker);
     }
 
-    /** Earlier connections were sent no message behind the absence. The first one there shows that all before are read. */
+    /**
+     * Ends the search when the queue has passed a message from after the absence. Earlier connections were sent no such
+     * message, so the expected one would have come before it.
+     * See {@code ReservedIdTest#aLaterMessageOfTheQueueReleasesTheIdOfAnMqtt5Client_MQTT_4_3_3_2}. Other queues show
+     * nothing. See {@code ReservedIdTest#messagesOfAnotherQueueSayNothingOfAnInheritedReservation}.
+     */
     void moved(SessionWriter.QueueProgress source) {
         if (inheritedAfter != null
                 && searches(source.queue(), source.broker())
@@ -205,9 +242,11 @@ final class ReservedId {
     }
 
     /**
-     * The message was never published, unless the broker has lost it. So the client hardly has the id, and some libraries
-     * close their connection at such a PUBREL. A client of MQTT 5.0 gets it anyway: the protocol has an answer for an
-     * unknown id, and a known one would count against its Receive Maximum for ever.
+     * The message was never published, unless the broker has lost it. So the client hardly has the id, and some
+     * libraries close their connection at such a PUBREL. The id is retired instead.
+     * See {@code ReservedIdTest#theIdOfAMessageThatWasNeverPublishedGetsNoPubRelAndNoOtherMessage}. A client of MQTT
+     * 5.0 gets the PUBREL anyway: the protocol has an answer for an unknown id, and a known id would count against its
+     * Receive Maximum for ever.
      */
     private void notFound(long passed) {
         if (!mayRetire || context.receiver.limitsResends()) {
@@ -220,6 +259,10 @@ final class ReservedId {
         clear();
     }
 
+    /**
+     * No queue will find the message any more, so an inherited id gets its PUBREL.
+     * See {@code ReservedIdTest#anUnsubscribeReleasesTheId_MQTT_4_3_3_2}.
+     */
     void unsubscribed(QueueName queue) {
         withdraw(queue);
         if (owner != null && owner.queue.equals(queue)) {
@@ -227,7 +270,12 @@ final class ReservedId {
         }
     }
 
-    /** The subscription changes. After a crash, a reservation would raise its message to QoS 2 [MQTT-3.8.4-6]. */
+    /**
+     * The subscription changes its QoS or ends. If its reservation stayed and the gateway crashed, the next connection
+     * would send that message with QoS 2, above the granted QoS [MQTT-3.8.4-6].
+     * See {@code ReservedIdTest#aChangeOfTheQosWithdrawsTheReservation_MQTT_3_8_4_6}. An inherited reservation stays,
+     * because the client may have its message. See {@code ReservedIdTest#theRepeatKeepsItsQos}.
+     */
     void withdraw(QueueName queue) {
         if (next != null && next.queue.equals(queue)) {
             next = null;
@@ -252,7 +300,11 @@ final class ReservedId {
         }
     }
 
-    /** Most clients hand a message over at its PUBREL, so that must follow the PUBREL of earlier ones [MQTT-4.6.0-5]. */
+    /**
+     * Sends the PUBREL of an unused id when all earlier messages of QoS 2 have their PUBRECs. Most clients hand a
+     * message to the application at its PUBREL. If the client does have the message, an earlier PUBREL would change the
+     * order [MQTT-4.6.0-5]. See {@code ReservedIdTest#thePubRelOfAnUnusedIdFollowsThatOfAnEarlierMessage_MQTT_4_6_0_5}.
+     */
     void releaseIfDue() {
         Unused due = unused;
         if (due != null && due.earlier.stream().noneMatch(inflight::isUnchanged)) {
@@ -268,7 +320,11 @@ final class ReservedId {
         context.writer.add(FIELD.removal());
     }
 
-    /** For the end of the connection. Its other last changes have the message, if it was sent. */
+    /**
+     * For the end of the connection, whose other last changes have the message if it was sent. An inherited reservation
+     * is still open, and stays for the next connection.
+     * See {@code ReservedIdTest#anInheritedReservationOutlastsTheConnection}.
+     */
     List<SessionChange> cancel() {
         return inField == null || inheritedAfter != null ? List.of() : List.of(FIELD.removal());
     }

@@ -73,7 +73,7 @@ public final class SessionDelivery {
         offered.offer(subscription, offer);
     }
 
-    /** New messages wait for this PUBACK; for none if it is null. */
+    /** New messages wait for this PUBACK. With null, they wait for no PUBACK. */
     public void follow(@Nullable AwaitedAck ack) {
         context.output.awaitedAck = ack;
     }
@@ -104,7 +104,10 @@ public final class SessionDelivery {
         offered.afterPlaces(task);
     }
 
-    /** The start of a new subscription. Since its start point, others may have sent its messages, or later ones. */
+    /**
+     * The start of a new subscription. Its start point has taken some time, in which other subscriptions may have sent
+     * messages behind it. The new subscription would repeat these, or send older ones after them.
+     */
     public StartPoint behindSent(StartPoint from) {
         return merges.behindSent(from);
     }
@@ -136,6 +139,9 @@ public final class SessionDelivery {
 
     /** Continues to read the client's retry queue. Messages from before it connected again have no delay. */
     public void resumeRetries(StartPoint from, Absence absence, Map<String, Long> unwanted) {
+        // The last connection has left copies on their way to the retry queue, although their messages are acknowledged
+        // or still in flight. This connection skips them, and stores at its end which are left
+        // (AckTimeoutsTest#theNextConnectionSkipsACopyThatWasOnItsWay).
         if (!unwanted.isEmpty()) {
             window.retries().inherit(unwanted);
             context.writer.add(SessionField.UNWANTED_COPIES.removal());
@@ -170,13 +176,20 @@ public final class SessionDelivery {
     private void attach(QueueSubscription subscription) {
         subscriptions.add(subscription);
         context.loop.attach(subscription);
+        // A sender may hold a message for this queue that it has not offered. Its later offers would overtake that
+        // message (OfferedMessagesTest#declinesIfASubscriptionIsNewerThanAnUnannouncedMessage).
         sources.noteChange();
         if (!subscription.isResumed()) {
             new ExpiryCheck(context).begin(subscription);
         }
     }
 
-    /** A subscription delivers until {@link #unsubscribe}, but stores nothing further and sends no retained messages. */
+    /**
+     * An UNSUBSCRIBE is being stored. If that write is lost, the next connection has the subscription again. Had it
+     * stopped at once, its messages would then come after later messages of other filters. So it delivers until
+     * {@link #unsubscribe}, but stores nothing further and sends no retained messages.
+     * See {@code MetadataOutageTest#aSubscriptionDeliversUntilItsEndIsStored}.
+     */
     public void beginEnd(QueueSubscription subscription) {
         subscription.isEnding = true;
         if (retained != null) {
@@ -209,6 +222,8 @@ public final class SessionDelivery {
         }
         for (QueueSubscription subscription : subscriptions) {
             merges.sentEarlier(state.positions().getOrDefault(subscription.queue, StartPoint.EARLIEST));
+            // The state searches all messages in flight for each call, which a large session cannot afford for each
+            // queue.
             if (used.contains(subscription.queue)) {
                 state.sentAhead(subscription.queue).forEach((broker, sent) -> {
                     sent.forEach(subscription.at(broker)::sentAlready);
@@ -258,7 +273,10 @@ public final class SessionDelivery {
         subscriptions.forEach(each -> new ExpiryCheck(context).resume(each, state, listener));
     }
 
-    /** Adds to the last changes of the session its known entries, the end of its reserved id, and what {@link #countExpired} needs. To be called before {@link #close}. */
+    /**
+     * Adds to the last changes of the session its known entries, the end of its reserved id, and what
+     * {@link #countExpired} needs. To be called before {@link #close}.
+     */
     public List<SessionChange> withOffsets(List<SessionChange> unwritten) {
         List<SessionChange> offsets = new ExpiryCheck(context).lastChanges(subscriptions);
         for (String broker : context.loop.queues.recentPoint().marks().keySet()) {
@@ -337,7 +355,9 @@ public final class SessionDelivery {
         return retained;
     }
 
-    /** Most filters have no retained message, and most clients subscribe once. */
+    /**
+     * Frees an unused {@link RetainedSender}: most filters have no retained message, and most clients subscribe once.
+     */
     public void subscribesAnswered() {
         retained = retained == null || retained.isUnused() ? null : retained;
     }
@@ -347,7 +367,11 @@ public final class SessionDelivery {
         return retained != null && retained.hasQueries();
     }
 
-    /** The same, unless the metadata does not answer: clients continue without it. */
+    /**
+     * Whether retained messages are not sent yet, and a PUBLISH of the client should wait for them. It does not while
+     * the metadata is silent, because clients continue without it.
+     * See {@code PacketOrderTest#aPublishIsStoredWhileRetainedMessagesWaitForTheMetadata}.
+     */
     public boolean sendsRetainedSoon() {
         return retained != null && retained.hasQueries() && !retained.isStoreSilent();
     }
@@ -380,6 +404,7 @@ public final class SessionDelivery {
     public void reportRefusal(int packetId, int reasonCode) {
         Delivery refused = window.get(packetId);
         context.receipts.answered(packetId, refused, Receipts.Outcome.refused(reasonCode));
+        // The report names a log position. An offered message gets its report when it has a position.
         if (InflightWindow.isUnplaced(refused)) {
             offered.acknowledged(packetId, reasonCode);
         } else if (refused != null && !refused.released() && refused.source() instanceof Delivery.Queued message) {
@@ -455,14 +480,17 @@ public final class SessionDelivery {
     }
 
     /**
-     * The same for the messages of an absence at working brokers. They need no route if its end is known.
+     * Runs a task when the messages of an absence are sent, as far as they are at working brokers. They need no route
+     * if the end of the absence is known.
      *
-     * @param holdsPubAck whether a PUBACK waits for the task. One batch can have the end of the backlog and the answer to that
-     *     message, so the task then runs before the first newer message
+     * @param holdsPubAck whether a PUBACK waits for the task. One batch can have the end of the backlog and the answer
+     *     to the acknowledged message, which would then overtake the PUBACK. So the task runs before the first newer
+     *     message. See {@code AnswerHoldTest#thePubAckOfAResumedSessionComesBetweenItsBacklogAndTheAnswer}.
      */
     public void afterAbsence(Absence absence, Runnable task, BooleanSupplier hasMetadata, BooleanSupplier holdsPubAck) {
         Map<String, Long> ends = new HashMap<>(absence.memory().end().marks());
         ends.keySet().removeIf(context.loop.queues::hasFailed);
+        // A slow broker has not told its end in time. The last end that the gateway has heard takes its place.
         ends.replaceAll((broker, end) ->
                 end == StartPoint.UNKNOWN ? context.loop.queues.recentPoint().at(broker) + 1 : end);
         KnownMessagesWait wait = new KnownMessagesWait(new StartPoint(ends), () -> {
@@ -477,7 +505,12 @@ public final class SessionDelivery {
         await(wait, hasMetadata);
     }
 
-    /** Only subscriptions send the messages of a broker in the order of its log. */
+    /**
+     * Whether a message shows that the messages before a point are sent. Only ordered subscriptions send the messages
+     * of a broker in the order of its log; retries, replays and groups do not. A broker that has failed is not in the
+     * point, and shows nothing.
+     * See {@code KnownMessagesWaitTest#aNewMessageOfABrokerThatHasFailedSaysNothingOfTheBacklog}.
+     */
     private boolean followsAllBefore(Delivery.Source source, StartPoint point) {
         return source instanceof Delivery.Queued queued
                 && point.marks().containsKey(queued.broker())
@@ -491,6 +524,8 @@ public final class SessionDelivery {
         } else if (!context.isClosed()) {
             waits = Stream.concat(waits.stream().filter(each -> !each.isOver()), Stream.of(wait))
                     .toList();
+            // A check ends the wait unless there is a reason to go on, so that a broker that has failed cannot hold up
+            // the packets of the client for ever (KnownMessagesWaitTest#endsAtTheNextCheckIfTheMessagesAreNotWanted).
             wait.start(
                     context,
                     known -> !isOver(wait)
@@ -498,19 +533,33 @@ public final class SessionDelivery {
         }
     }
 
-    /** A client that has stopped reading at a PUBREL would leave a SUBACK unread, so that its close becomes a reset. */
+    /**
+     * A PUBREL was sent alone, and the client may have stopped reading at it. A SUBACK would stay unread, and turn the
+     * close of the client into a reset, which does not count against that PUBREL. So answers wait until the probe or
+     * the input has ended. See {@code RepeatedReleasesTest#aClientThatClosesLateIsNotLockedOut}.
+     */
     private boolean mustBeSilent() {
         return window.holdsReleases() && !hasInputEnded;
     }
 
+    /**
+     * A wait is also over when the window or the socket is full. The client may be waiting for the answer before it
+     * acknowledges or reads, so both sides would wait for ever.
+     */
     private boolean isOver(KnownMessagesWait wait) {
+        // A message of QoS 2 has left its queue, but is not sent before its record
+        // (KnownMessagesWaitTest#waitsForTheRecordOfAMessageHoweverLongThatTakes). A resumed window is full before the
+        // client has got its messages (OrderAcrossQueuesTest#sendsAFullWindowAgainBeforeTheFirstSubAck).
         boolean isSent = !context.output.isWaiting()
                 && !window.readsResends()
                 && (window.room() == 0 || (!hasRetainedToSend() && merges.haveReached(wait.known)));
         return !context.isClosed() && (isSent || context.output.isCongested());
     }
 
-    /** Retained messages, and those of a broker that has failed, must not hold up the packets of the client. */
+    /**
+     * Whether the wait goes on after a check. Retained messages, and the messages of a broker that has failed, must not
+     * hold up the packets of the client.
+     */
     private boolean expectsMessagesBefore(StartPoint known) {
         return awaitsRecord() || merges.expectMessagesBefore(known);
     }
@@ -543,7 +592,9 @@ public final class SessionDelivery {
         merges.close();
         waits.forEach(KnownMessagesWait::cancel);
         replays.forEach(ReplaySource::close);
-        if (!context.writer.isStored() && !shared.isActive()) { // a group gives its messages to another member
+        // The unacknowledged messages end with a clean session, and their receipts say so. A stored session repeats
+        // them, and a group gives them to another member.
+        if (!context.writer.isStored() && !shared.isActive()) {
             context.receipts.giveUp();
         }
         shared.close();

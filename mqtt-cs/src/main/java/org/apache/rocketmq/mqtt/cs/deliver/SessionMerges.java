@@ -36,7 +36,7 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
     /** One for each broker that has had messages. */
     private List<BrokerMerge> merges = List.of();
 
-    /** Whether each broker that is still being asked for a backlog has its merge. */
+    /** Whether {@link #openBacklogsElsewhere} has run since the last subscription was added. */
     private boolean knowsAllBacklogs;
 
     /** The log positions behind all that earlier connections were sent. */
@@ -62,7 +62,9 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
         for (BrokerMerge merge : merges) {
             subscription.at(merge.broker);
         }
-        if (subscriptions.size() > Slices.SIZE) { // otherwise the first message would do this for all of them at once
+        // The first message of a broker opens a delivery for each subscription. For 100,000 of them, that would block
+        // the event loop, so a large session opens them as they are added.
+        if (subscriptions.size() > Slices.SIZE) {
             context.loop.queues.recentPoint().marks().keySet().forEach(subscription::at);
         }
     }
@@ -100,6 +102,9 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
         }
         BrokerMerge merge = new BrokerMerge(context, window, sources, broker, this);
         merges = Stream.concat(merges.stream(), Stream.of(merge)).toList();
+        // The merge must know each subscription, also those without a message yet: they may expect an earlier message.
+        // The caller opens the delivery of its own subscription
+        // (OrderAcrossQueuesTest#stopsWaitingForAQueueThatCannotBeRead).
         for (QueueSubscription other : subscriptions) {
             if (other != subscription) {
                 other.at(broker);
@@ -112,7 +117,10 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
     StartPoint behindSent(StartPoint from) {
         StartPoint behind = from;
         for (String broker : sentEarlier.marks().keySet()) {
-            if (context.loop.queues.hasFailed(broker)) { // its start point is then an old one, or none
+            // A broker that has failed cannot tell the end of its log, so the start point is an old one, or none. A new
+            // filter would get messages again that an earlier connection was sent for an overlapping filter
+            // (OrderAcrossQueuesTest#aNewFilterRepeatsNothingOfAnEarlierConnectionWhileTheBrokerIsAway).
+            if (context.loop.queues.hasFailed(broker)) {
                 behind = atLeast(behind, broker, sentEarlier.at(broker));
             }
         }
@@ -171,34 +179,53 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
         }
         List<QueueSubscription> others = overlaps.others(subscription.filter, message.topic());
         if (!others.isEmpty()) {
+            // A subscription that would not get the message must neither raise its QoS nor add its identifier. It has
+            // begun later (QueueDeliveryTest#aFilterThatBeganLaterDoesNotRaiseTheQosOfAMessage), lacks the right
+            // (QueueDeliveryTest#aFilterThatMustNotReadAMessageDoesNotRaiseItsQos), or has No Local.
             others.removeIf(other -> position < other.from.at(broker)
                     || other.withholds(message)
                     || context.omissions.isOwn(message, other.options.get(0)));
         }
+        // The identifiers of all subscriptions can make the one copy larger than the client accepts. Then each
+        // subscription sends its own (QueueDeliveryTest#eachFilterSendsItsOwnCopyIfOneForAllWouldBeTooLarge).
         return others.isEmpty() || context.omissions.accepts(message, message.qos(), subscription.optionsWith(others))
                 ? others
                 : List.of();
     }
 
-    /** Whether all subscriptions have passed the messages before a point, at the brokers that need not wait. */
+    /**
+     * Whether all subscriptions have passed the messages before a point. A broker from which the outlet takes nothing
+     * would never get there, and does not count.
+     * See {@code KnownMessagesWaitTest#doesNotWaitForABrokerFromWhichTheOutletTakesNothing}.
+     */
     boolean haveReached(StartPoint point) {
         return point.marks().entrySet().stream()
                 .allMatch(end -> haveReached(end.getKey(), end.getValue()) || !context.output.takesFrom(end.getKey()));
     }
 
-    /** Whether a subscription has messages to pass before a point, at a broker that has not failed. */
+    /**
+     * Whether a subscription has messages to pass before a point. The packets of the client wait for these, so a broker
+     * that has failed does not count. See {@code OrderAcrossQueuesTest#stopsWaitingForAQueueWhenItsSubscriptionEnds}.
+     */
     boolean expectMessagesBefore(StartPoint point) {
         return point.marks().entrySet().stream()
                 .anyMatch(end ->
                         !context.loop.queues.hasFailed(end.getKey()) && !haveReached(end.getKey(), end.getValue()));
     }
 
-    /** Whether a new message at a broker would overtake none, also none that another broker got before a change. */
+    /**
+     * Whether a message that a broker has yet to store would overtake no other message of the session.
+     * See {@code OfferedMessagesTest#declinesWhileAnotherQueueExpectsAMessage}.
+     */
     boolean areAtEnd(String broker) {
         return haveReached(broker, Cursor.NONE) && areOtherBrokersAtEnd(broker);
     }
 
-    /** The same for the next message of a subscription, which expects it already. */
+    /**
+     * Like {@link #areAtEnd}, for a message that is stored. Its own queue expects it already, so only the other queues
+     * must be at their ends. See {@code OfferedMessagesTest#takesAStoredMessageThatOnlyItsOwnQueueExpects}. Each of
+     * them is asked, which would take too long in a large session.
+     */
     boolean isNext(QueueSubscription own, String broker, long position) {
         return subscriptions.size() <= Slices.SIZE
                 && own.lacks(broker, position)
@@ -206,6 +233,10 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
                 && areOtherBrokersAtEnd(broker);
     }
 
+    /**
+     * The topic may have moved here, and its older messages may wait at another broker: before a cut after a planned
+     * change, or in a backlog after a failure. See {@code OfferedMessagesTest#declinesWhileAnotherBrokerHasABacklog}.
+     */
     private boolean areOtherBrokersAtEnd(String broker) {
         StartPoint cut = cutBefore(broker, Cursor.NONE);
         return (cut == null || haveReachedElsewhere(broker, cut))
@@ -214,6 +245,8 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
 
     @Override
     public void openBacklogsElsewhere(String broker) {
+        // A session resumes, and one broker answers first. The other brokers have no merges before their first messages
+        // arrive, so their older backlogs would go unnoticed (BrokerMergeTest#mergesTheBacklogsOfTwoBrokersByTime).
         if (!knowsAllBacklogs) {
             knowsAllBacklogs = true;
             for (String other : context.loop.queues.recentPoint().marks().keySet()) {
@@ -240,6 +273,10 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
         return false;
     }
 
+    /**
+     * The backlog of any other broker will not move, so waiting for it would only delay.
+     * See {@code BrokerMergeTest#waitsForNoBacklogOfABrokerThatHasFailed}.
+     */
     private boolean isReadable(String broker) {
         return context.output.takesFrom(broker)
                 && !context.loop.queues.hasFailed(broker)
@@ -257,6 +294,7 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
     public @Nullable StartPoint cutBefore(String broker, long position) {
         List<StartPoint> cuts = context.loop.cuts.cuts();
         for (int i = cuts.size() - 1; i >= 0; i--) {
+            // A broker that has joined after a cut has no mark in it.
             Long mark = cuts.get(i).marks().get(broker);
             if (mark != null && mark <= position) {
                 return cuts.get(i);
@@ -275,9 +313,12 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
 
     @Override
     public void giveUpRefusedBefore(String broker, StartPoint cut) {
+        // A broker that refuses pulls does not count as failed, and would hold up all other brokers without limit
+        // (OrderAcrossBrokersTest#stopsWaitingForABrokerThatRefusesPulls).
         cut.marks().forEach((other, mark) -> {
             if (!other.equals(broker) && context.loop.cuts.refusesPulls(other) && !haveReached(other, mark)) {
-                subscriptions.forEach(each -> each.at(other)); // it may have no merge yet
+                // That broker may have no merge yet.
+                subscriptions.forEach(each -> each.at(other));
                 merges.stream().filter(merge -> merge.broker.equals(other)).forEach(BrokerMerge::giveUpUnreadable);
             }
         });

@@ -23,8 +23,10 @@ import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the messages of one session to its outlet. A message of QoS 2 waits until the session store has recorded it,
- * and all later ones wait behind it. In the same way, messages wait for an {@link AwaitedAck}. Event loop only; ends with the session.
+ * Writes the messages of one session to its outlet. A message of QoS 2 waits until the session store has recorded it:
+ * after a crash, the next gateway would otherwise send it with another packet id, and the client would get it twice.
+ * All later messages wait behind it. In the same way, messages wait for an {@link AwaitedAck}. Event loop only; ends
+ * with the session.
  */
 final class SessionOutput {
 
@@ -40,7 +42,7 @@ final class SessionOutput {
     /** Messages that wait until the first of them is recorded; null if none wait. */
     private @Nullable ArrayDeque<Unrecorded> unrecorded;
 
-    /** False if they wait only for a PUBACK. */
+    /** False if the waiting messages wait only for a PUBACK. */
     private boolean mustRecord;
 
     /** Null unless the client may wait for a PUBACK. */
@@ -81,7 +83,11 @@ final class SessionOutput {
         this.tracer = receiver.isClient() ? loop.tracer : Tracer.NONE;
     }
 
-    /** Writes a message, or keeps it if it, or one before it, must be recorded first. */
+    /**
+     * Writes a message, or keeps it until {@link #record}. A message of any QoS stays behind those that wait. It also
+     * waits for the PUBACK of a message that it may answer.
+     * See {@code AnswerHoldTest#anAnswerFollowsThePubAckAndHurriesTheWrite}.
+     */
     void write(OutgoingMessage message) {
         mustRecord |= message.qos() == Qos.EXACTLY_ONCE && writer.isStored();
         if (unrecorded != null || mustRecord || awaitsAck()) {
@@ -129,6 +135,7 @@ final class SessionOutput {
             beforeSend.accept(message.source());
         }
         largestSent = Math.max(largestSent, message.message().weight());
+        // The next message of the client may answer this one, and must then be stored after it: see takeSentForeign.
         if (!receiver.id().equals(message.message().publisher())) {
             hasSentForeign = true;
             foreignSentAtNanos = loop.host.nanos();
@@ -159,6 +166,7 @@ final class SessionOutput {
     }
 
     private void count(OutgoingMessage message) {
+        // The message of a group is counted when a member gets it (SharedGroupTest#aMessageOfAGroupIsCountedOnce).
         if (receiver.isClient()) {
             meters.delivered(message.qos()).increment();
             trace(message);
@@ -188,6 +196,8 @@ final class SessionOutput {
      */
     void record(Consumer<OutgoingMessage> onExpired, Runnable onSent) {
         afterAck(() -> {
+            // Messages that have waited only for a PUBACK need no write, so they go on without the metadata
+            // (AnswerHoldTest#aWriteThatIsOfferedLaterIsHurriedTooAndNeedsNoMetadata).
             if (mustRecord) {
                 writer.flush(() -> sendRecorded(onExpired, onSent));
             } else {
@@ -221,6 +231,8 @@ final class SessionOutput {
         while (unrecorded != null && !unrecorded.isEmpty()) {
             CachedMessage content = unrecorded.element().content;
             Message whole = content.get();
+            // The memory budget has evicted the payload during the wait. The earlier messages go out, and the later
+            // ones wait until it is read again (EvictionTest#evictedMessagesArriveWholeAndInOrder).
             if (whole == null) {
                 outlet.flush();
                 reread(content, () -> sendRecorded(onExpired, onSent));
@@ -239,7 +251,12 @@ final class SessionOutput {
         }
     }
 
-    /** Like {@link #writeRecorded}, for a message that has waited. See {@link OutgoingMessage#endOfWait}. */
+    /**
+     * Like {@link #writeRecorded}, for a message that may have expired while it waited: see
+     * {@link OutgoingMessage#endOfWait}.
+     * See {@code RecordedAheadTest#aMessageThatExpiresWhileItWaitsForRoomIsNotSent_MQTT5_3_3_2_5}. A named queue may
+     * take expired messages, to make dead letters of them.
+     */
     void writeUnlessExpired(OutgoingMessage message, long expiresAtMillis, Consumer<OutgoingMessage> onExpired) {
         if (Expiry.hasPassed(expiresAtMillis, loop.host) && !outlet.takesExpired()) {
             onExpired.accept(message);
@@ -249,7 +266,9 @@ final class SessionOutput {
     }
 
     private void reread(CachedMessage evicted, Runnable then) {
-        if (evicted.isGone()) { // it is in flight, so the next connection drops and reports it
+        // The broker has deleted the message too. It is recorded as in flight, so the next connection drops and reports
+        // it.
+        if (evicted.isGone()) {
             owner.fail(new GatewayException(
                     GatewayException.Category.RETRY, "a message was deleted before it could be sent"));
         } else {
@@ -257,7 +276,11 @@ final class SessionOutput {
         }
     }
 
-    /** Whether the receiver takes further messages, and those that wait leave room for them. */
+    /**
+     * Whether the receiver takes further messages. Waiting messages are not in the socket yet, but count against its
+     * room. Otherwise a whole batch of large messages would gather behind one write.
+     * See {@code QueueDeliveryTest#messagesThatWaitForTheirRecordTakeNoMoreRoomThanTheSocketHas}.
+     */
     boolean isWritable() {
         return outlet.isWritable() && (unrecorded == null || unrecordedBytes <= outlet.writableBytes());
     }

@@ -89,7 +89,10 @@ final class SessionScheduler implements Runnable {
     @Override
     public void run() {
         awaitsLease = lease.isLeaseUnchecked();
-        if (awaitsLease) { // the routes end with the lease, so the queues may have gaps
+        // The process was suspended, and its lease may have ended. Its routes end with the lease, so other gateways may
+        // have stored messages without announcing them, which later messages would overtake
+        // (BrokerMergeTest#noSessionSendsUntilALeaseThatIsInDoubtIsRenewed).
+        if (awaitsLease) {
             return;
         }
         nowMillis = host.millis();

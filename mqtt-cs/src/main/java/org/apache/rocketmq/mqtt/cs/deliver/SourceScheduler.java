@@ -29,12 +29,13 @@ final class SourceScheduler implements SessionScheduler.Session {
     private @Nullable MessageSource withoutMemory;
 
     private boolean preferBlocked;
+    /** Whether the present period with a full window is counted. */
     private boolean isWindowFull;
 
     private int pauses;
     /** Whether the session waits for its turn in the {@link SessionScheduler}. */
     private boolean isScheduled;
-    /** Null unless the sources wait for {@link OfferedMessages}. It runs when one has a message. */
+    /** Null unless the sources wait for {@link OfferedMessages}. It runs when a source has a message. */
     private @Nullable Runnable onHeldBack;
     /** When the session last sent a message of a source, declined an offer, got a subscription or ended a pause. */
     private long changedAtNanos;
@@ -49,6 +50,9 @@ final class SourceScheduler implements SessionScheduler.Session {
 
     /** A source may have messages to deliver. */
     void ready(MessageSource source) {
+        // During a hold, a source stays in the queue without getting its turn. It may have had no message when it
+        // entered, so its next call must hurry the offers too
+        // (OfferedMessagesTest#hurriesTheSenderOnlyWhenASourceHasAMessage).
         if (!output.isClosed() && (add(source) || onHeldBack != null)) {
             schedule();
         }
@@ -70,6 +74,8 @@ final class SourceScheduler implements SessionScheduler.Session {
 
     void resume() {
         pauses--;
+        // Offers from before the end of the pause are declined, like those during it
+        // (OfferedMessagesTest#declinesDuringAPauseAndIfAMessageIsOlderThanItsEnd).
         noteChange();
         schedule();
     }
@@ -88,7 +94,11 @@ final class SourceScheduler implements SessionScheduler.Session {
         changedAtNanos = context.loop.host.nanos();
     }
 
-    /** Whether a message could be sent now, and none has waited or was sent since a time. */
+    /**
+     * Whether a message could be sent now, and no message has waited or was sent since a time. An offer would overtake
+     * a message that waits for its record or for its turn.
+     * See {@code OfferedMessagesTest#declinesWhileAMessageWaitsForItsRecord}.
+     */
     boolean isIdleSince(long nanos) {
         return changedAtNanos - nanos < 0
                 && pauses == 0
@@ -107,7 +117,10 @@ final class SourceScheduler implements SessionScheduler.Session {
         return !blocked.isEmpty() || withoutMemory != null;
     }
 
-    /** Asks for a turn on the event loop, if a source can deliver. */
+    /**
+     * Asks for a turn on the event loop, if a source can deliver. Each state that prevents this ends with another call.
+     * During a hold, a source with a message hurries the offered messages instead.
+     */
     void schedule() {
         if (onHeldBack != null && hasMessages()) {
             onHeldBack.run();
@@ -125,8 +138,10 @@ final class SourceScheduler implements SessionScheduler.Session {
     @Override
     public int deliverBatch() {
         isScheduled = false;
+        // A pause, an offer or a write may have begun while the session waited for this turn. The end of each schedules
+        // the session again (OfferedMessagesTest#aTurnThatWasDueBeforeTheOfferSendsNothing).
         if (pauses > 0 || onHeldBack != null || output.isWaiting()) {
-            return 0; // the end of each schedules the session again
+            return 0;
         }
         int left = MESSAGES_PER_BATCH;
         while (left > 0 && output.isWritable()) {
@@ -135,11 +150,13 @@ final class SourceScheduler implements SessionScheduler.Session {
                 break;
             }
             left -= next.deliver(left);
+            // A write to the outlet can end the session, which has then emptied these queues.
             if (!output.isClosed()) {
                 reschedule(next);
             }
         }
         int delivered = MESSAGES_PER_BATCH - left;
+        // One write records all messages of the batch.
         if (output.isWaiting()) {
             output.record(window::dropExpired, this::afterOutput);
         }
@@ -152,8 +169,10 @@ final class SourceScheduler implements SessionScheduler.Session {
     }
 
     /**
-     * The room in the window for messages of light queues. Only they can be {@link RecordedAhead}, so they must not while
-     * another source waits: it would never get a place.
+     * The room in the window for messages of light queues. It includes the places that are about to become free, for
+     * which a message can be {@link RecordedAhead}. Retained messages and groups cannot do that. While one of them
+     * waits, the light queues would take each place before it is free, so they get only the real room.
+     * See {@code RecordedAheadTest#retainedMessagesGetAPlaceBesideABacklog}.
      */
     int room() {
         int room = window.room();
@@ -182,9 +201,10 @@ final class SourceScheduler implements SessionScheduler.Session {
     }
 
     /**
-     * Also takes a source that waits for the window: its new messages may not need it.
+     * Puts a source into the queue of the ready ones. A source that waits for the window moves there too, because its
+     * new messages may have QoS 0.
      *
-     * @return false if the source is scheduled already
+     * @return false if the source is ready already
      */
     private boolean add(MessageSource source) {
         if (source.scheduled && !(source.stopReason == StopReason.WINDOW_FULL && blocked.remove(source))) {
@@ -200,6 +220,7 @@ final class SourceScheduler implements SessionScheduler.Session {
         if (source.stopReason == StopReason.YIELDED) {
             add(source);
         } else if (source.stopReason == StopReason.WINDOW_FULL && !source.scheduled) {
+            // A source that has got news during its own turn is among the ready ones, and must not be in both queues.
             source.scheduled = true;
             if (!isWindowFull) {
                 isWindowFull = true;

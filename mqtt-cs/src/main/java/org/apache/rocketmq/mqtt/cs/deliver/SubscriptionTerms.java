@@ -152,6 +152,9 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
             return Omission.RETAINED_INSTEAD;
         }
         long expiresAt = message.properties().expiresAtMillis();
+        // A subscriber that was connected gets a little more time, or the way through the broker would use up a very
+        // short lifetime. A subscriber that was away gets none
+        // (Message5ConformanceTest#connectedSubscribersGetAMessageWithoutLifetime).
         if (expiresAt != 0 && !mayBeOfAbsence(stored, broker)) {
             expiresAt = Expiry.whileConnected(stored);
         }
@@ -159,10 +162,14 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
         if (omission != null) {
             return omission;
         }
+        // A retry or a dead letter is in a queue of the client, and outlasts the subscription whose right allowed it.
+        // So the rules are asked again (ChangedRightsTest#dropsTheCopyInTheRetryQueue).
         if (stored.attempts() > 0 && !context.omissions.mayRepeat(message, qos, false)) {
-            return Omission.DENIED; // a retry or a dead letter outlasts its subscription
+            return Omission.DENIED;
         }
-        if (qos == Qos.AT_MOST_ONCE && mayBeOfAbsence(stored, broker)) { // may have been sent before: at most once
+        // The last gateway may have sent the message, and crashed before it stored its position. QoS 0 means at most
+        // once, so the message is skipped (AbsenceTest#doesNotRepeatQos0OnAnotherGateway).
+        if (qos == Qos.AT_MOST_ONCE && mayBeOfAbsence(stored, broker)) {
             return granted == Qos.AT_MOST_ONCE ? Omission.AWAY_AT_QOS_0 : Omission.STORED_WHILE_AWAY;
         }
         return null;
@@ -171,6 +178,7 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
     /** Messages that certainly have an {@link #omission}, unless another subscription delivers them from its queue. */
     Unwanted unwanted(String broker) {
         long now = context.omissions.takesExpired() ? 0 : context.loop.host.millis();
+        // A named queue keeps the messages of QoS 0 from its absence, so the store may skip only expired ones.
         if (absence == null || context.receiver.acknowledgesAll()) {
             return new Unwanted(0, 0, granted, now, Expiry.GRACE_MILLIS);
         }
@@ -195,6 +203,7 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
         }
         long end = absence.end(broker);
         boolean isKnown = end != StartPoint.UNKNOWN;
+        // Without the end of the log there is no range to report, so each message is reported by itself.
         if (isKnown) {
             missedAt = Stream.concat(missedAt.stream(), Stream.of(broker)).toList();
         }
@@ -249,13 +258,24 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
         return !awaitsConfirmation;
     }
 
-    /** A message from before the SUBACK is not owed, unless the retained messages may have been read without it. */
+    /**
+     * Whether a new subscription may drop a live message, which the client is not owed before its SUBACK. A message
+     * with RETAIN may be dropped only until the retained messages are read, because their list then has it or is read
+     * again. Afterwards the client would keep an outdated value.
+     * See {@code BrokerMergeTest#aSubscriptionWithoutItsSubAckKeepsAMessageThatItsRetainedListMayLack}.
+     */
     boolean maySkip(Message message) {
+        // The first pause is that of awaitConfirmation. A query adds a second when a live message has overtaken its
+        // read, so that it need not read again and again.
         boolean isBeforePrefetch = awaitsPrefetch && pauses == 1;
         return awaitsConfirmation && (isBeforePrefetch || !message.retain());
     }
 
-    /** Whether the client gets this live message, or a later one of its topic, as a retained message. */
+    /**
+     * Whether the client gets this live message, or a later message of its topic, as a retained message. A message is
+     * retained before it is stored, so it can be in both the list and the queue. Messages without RETAIN have revision
+     * 0.
+     */
     private boolean isPrefetched(Message live) {
         return live.revision() > 0 && live.revision() <= prefetchedUpTo;
     }
@@ -340,7 +360,11 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
                         .toList();
     }
 
-    /** Passes a change on if the queue has a new known entry. The many sessions of one queue share a search instead. */
+    /**
+     * Gives {@code store} a change if the queue has a new known entry, and returns whether it has. That entry saves the
+     * next connection a search. The many sessions of one queue share one search instead, and would each write an entry.
+     * See {@code QueueDeliveryTest#aQueueWithOtherReadersKeepsItsWindowAndGetsNoKnownEntry}.
+     */
     boolean storeKnownEntry(String broker, Consumer<SessionChange> store) {
         if (watch == null || hasOtherReaders() || !isOrdered || !context.writer.isStored()) {
             return false;

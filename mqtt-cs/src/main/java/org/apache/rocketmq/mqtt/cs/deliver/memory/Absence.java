@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The time between two connections of a session. It ends where the logs of the brokers ended when the client connected
- * again. The last gateway may have delivered messages from before, and not have stored this. Event loop only.
+ * again. The last gateway may have delivered messages from before that end without storing its position, so messages of
+ * QoS 0 from there are skipped. Event loop only.
  */
 public final class Absence {
 
@@ -26,7 +27,7 @@ public final class Absence {
     private final SessionOwner owner;
     private final long sinceNanos;
     private StartPoint end = StartPoint.EARLIEST;
-    /** Also has the answers that came after the CONNACK, and are therefore behind the end. */
+    /** Like {@link #end}, with the answers that came after the CONNACK. These may be behind the real end. */
     private StartPoint latestEnd = StartPoint.EARLIEST;
 
     private long endMillis;
@@ -66,22 +67,35 @@ public final class Absence {
                 onFailure);
     }
 
-    /** Whether a message may have been stored before the client connected again. */
+    /**
+     * Whether a message may have been stored before the client connected again. Asks a broker again if it has not told
+     * the end of its log yet.
+     */
     public boolean mayInclude(StoredMessage message, String broker) {
         if (end.at(broker) != StartPoint.UNKNOWN) {
             return message.commitLogOffset() < end.at(broker);
         }
+        // The CONNACK has not waited for this broker. Its answer may have come since
+        // (SilentBrokerTest#aLateAnswerEndsTheAbsenceWithoutAFurtherRequest). If not, this message shows that it works
+        // again (SilentBrokerTest#itsMessagesCauseOneFurtherRequest).
         if (latestEnd.at(broker) == StartPoint.UNKNOWN) {
-            complete(queues.pointSince(sinceNanos)); // the broker may have answered later
+            complete(queues.pointSince(sinceNanos));
             if (latestEnd.at(broker) == StartPoint.UNKNOWN) {
                 askAgain();
             }
         }
-        // The broker was slow, so the time decides. Its late answer limits the effect of a clock that is behind.
+        // The late answer also covers messages from after the CONNACK, which the client must get. So the time of the
+        // message decides (AbsenceTest#deliversQos0AfterTheConnackAlthoughTheBrokerHasNotToldItsEnd). If the clock of
+        // the broker is behind, new messages look old; the late answer ends that
+        // (AbsenceTest#deliversQos0OfASilentBrokerFromItsNextAnswerOnAtAnyTime).
         return message.storedAtMillis() <= endMillis && message.commitLogOffset() < latestEnd.at(broker);
     }
 
-    /** False only if a log position is certainly that of a message from after the absence. No clock decides that. */
+    /**
+     * False only if a log position is certainly that of a message from after the absence. No clock decides that,
+     * because a wrong answer would repeat a message of QoS 2. The end is 0 at a broker that the gateway did not know,
+     * which proves nothing. See {@code SilentBrokerTest#nothingIsCertainlyNewAtABrokerWithoutAnEnd}.
+     */
     public boolean mayEndBehind(long position, String broker) {
         return latestEnd.at(broker) == 0 || position < latestEnd.at(broker);
     }
@@ -91,7 +105,10 @@ public final class Absence {
         return end.at(broker);
     }
 
-    /** It {@linkplain #mayInclude may include} the messages before this log position, up to {@link #latestMillis}. */
+    /**
+     * The absence {@linkplain #mayInclude may include} the messages before this log position, up to
+     * {@link #latestMillis}.
+     */
     public long latestEnd(String broker) {
         return latestEnd.at(broker);
     }
