@@ -95,6 +95,7 @@ final class BrokerMerge extends QueueDelivery.Merge {
     private boolean isQosChanged;
     /** Whether a message was sent or skipped since the timer began, here or at a broker that this merge waits for. */
     private boolean hasAdvanced;
+
     private @Nullable Future<?> timer;
 
     /** What a merge needs to know of the rest of its session, above all of the other brokers. */

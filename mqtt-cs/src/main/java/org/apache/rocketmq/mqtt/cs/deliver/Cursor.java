@@ -83,6 +83,7 @@ final class Cursor {
     private boolean behind;
     /** Whether {@link #request} is running, so that an answer has come at once. */
     private boolean requesting;
+
     private boolean skipping;
 
     private int lastMessageSize = INITIAL_MESSAGE_SIZE;

@@ -63,6 +63,7 @@ final class InflightResender {
     private int allowance;
     /** Whether {@link #sendRead} is running. A dropped message or a flush calls {@link #proceed} from inside it. */
     private boolean sending;
+
     private boolean waitsForRetry;
     private boolean waitsForWindow;
     private boolean waitsForOutlet;

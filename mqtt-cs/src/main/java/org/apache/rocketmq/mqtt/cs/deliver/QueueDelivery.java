@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
@@ -285,7 +285,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
      */
     long nextPosition() {
         long position = Math.min(
-                cursor == null ? Math.max(subscription.expectedFrom(broker, checkedTo), sentUpTo) : cursor.nextPosition(),
+                cursor == null
+                        ? Math.max(subscription.expectedFrom(broker, checkedTo), sentUpTo)
+                        : cursor.nextPosition(),
                 unroutedFrom());
         // A queue that was given up counts again as soon as it has a message, or expects none. Otherwise the other
         // queues would overtake it for the rest of the connection
@@ -635,7 +637,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
      */
     private static @Nullable QueueDelivery firstWithout(StoredMessage next, List<QueueDelivery> others) {
         for (QueueDelivery overlap : others) {
-            if (!overlap.subscription.isPaused() && overlap.seekNext() == null && overlap.nextPosition() <= next.commitLogOffset()) {
+            if (!overlap.subscription.isPaused()
+                    && overlap.seekNext() == null
+                    && overlap.nextPosition() <= next.commitLogOffset()) {
                 return overlap;
             }
         }

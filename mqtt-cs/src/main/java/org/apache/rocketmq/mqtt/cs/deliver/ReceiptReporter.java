@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
 import org.jspecify.annotations.Nullable;
@@ -92,14 +92,13 @@ public final class ReceiptReporter {
         if (known != null && known.isPresent()) {
             report(known.get(), outcome);
         } else if (known != null && delivery != null && delivery.source() instanceof Delivery.Queued queued) {
-            CompletionStage<?> unused = Stages.invoke(() -> queues.read(queued))
-                    .whenComplete((found, fault) -> {
-                        if (fault == null) {
-                            found.ifPresent(stored -> report(stored.message(), outcome));
-                        } else {
-                            LOG.debug("delivery={} is not read, and gets the receipt of its deadline", delivery, fault);
-                        }
-                    });
+            CompletionStage<?> unused = Stages.invoke(() -> queues.read(queued)).whenComplete((found, fault) -> {
+                if (fault == null) {
+                    found.ifPresent(stored -> report(stored.message(), outcome));
+                } else {
+                    LOG.debug("delivery={} is not read, and gets the receipt of its deadline", delivery, fault);
+                }
+            });
         }
     }
 

@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import org.apache.rocketmq.mqtt.cs.deliver.position.StartPoints;
-import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.port.LogCuts;
 import org.apache.rocketmq.mqtt.common.internal.port.Offer;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.deliver.position.Overlaps;
+import org.apache.rocketmq.mqtt.cs.deliver.position.StartPoints;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import org.apache.rocketmq.mqtt.cs.deliver.position.StartPoints;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,6 +41,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.QueueSubscription;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
+import org.apache.rocketmq.mqtt.cs.deliver.position.StartPoints;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -402,7 +402,8 @@ final class QueueSession extends GroupSession {
 
     /** A start point may lie before a message that this gateway is storing, and so before confirmed ones of others. */
     private CompletionStage<StartPoint> now(TopicFilter filter) {
-        return whileReading(queues.startPoint(filter)).thenApply(point -> StartPoints.later(point, queues.recentPoint()));
+        return whileReading(queues.startPoint(filter))
+                .thenApply(point -> StartPoints.later(point, queues.recentPoint()));
     }
 
     private <T> CompletionStage<T> whileReading(CompletionStage<T> stage) {

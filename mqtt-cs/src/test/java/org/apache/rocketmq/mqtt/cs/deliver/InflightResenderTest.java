@@ -3,17 +3,17 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
-import java.util.stream.IntStream;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -107,7 +107,8 @@ final class InflightResenderTest {
         failReads(GatewayException.Category.RETRY);
         resume(old);
 
-        IntStream.range(0, 2 * ScriptedSession.WINDOW).forEach(i -> session.queue("a", "y").storeAndRead("new", 1));
+        IntStream.range(0, 2 * ScriptedSession.WINDOW)
+                .forEach(i -> session.queue("a", "y").storeAndRead("new", 1));
 
         assertThat(session.received()).hasSize(ScriptedSession.WINDOW);
     }

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -477,7 +477,8 @@ final class OfferedMessagesTest {
 
     @Test
     void onlyAQueueWithOneSubscriptionOfQos1Or2IsOfferedMessages() {
-        assertThat(Objects.requireNonNull(session.subscribe("c", 0).watch).takesOffers()).isFalse();
+        assertThat(Objects.requireNonNull(session.subscribe("c", 0).watch).takesOffers())
+                .isFalse();
         assertThat(Objects.requireNonNull(subscription.watch).takesOffers()).isTrue();
 
         session.subscribeOther("a");

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.internal.port.LogCuts;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -449,7 +449,9 @@ final class ScriptedSession implements AutoCloseable {
             return new Interest() {
                 @Override
                 public boolean expectsMessages(String broker) {
-                    return find(queue, broker).filter(found -> found.announced > 0).isPresent();
+                    return find(queue, broker)
+                            .filter(found -> found.announced > 0)
+                            .isPresent();
                 }
 
                 @Override
