@@ -98,6 +98,17 @@ final class SharedBurstsTest {
     }
 
     @Test
+    void storeMessagesWithAKeyAlone() throws Exception {
+        done(Stages.all(loop.submit(() -> messages(20, 0, 1).stream()
+                        .map(each -> a.server.store().appendOnce(each, each.topic().value(), false, () -> true))
+                        .toList())
+                .get(30, SECONDS)));
+
+        assertThat(references()).isZero();
+        awaitEachInOrder(20, 1);
+    }
+
+    @Test
     void keepTheOrderOfEachPublisher_MQTT_4_6_0_5() throws Exception {
         List<CompletionStage<Void>> results = new ArrayList<>();
         for (int first = 0; first < 40; first += 2) {

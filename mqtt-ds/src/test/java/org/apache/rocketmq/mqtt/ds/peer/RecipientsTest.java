@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -108,6 +110,16 @@ final class RecipientsTest {
         routes.addElsewhere(FILTER, "other");
         exchange.onStored(QUEUE, broker, 7, null, to);
         assertThat(sent).containsExactly(new ArrivalNotice(QUEUE, "broker-a", 7));
+    }
+
+    @Test
+    void aNoticeMovesTheKnownEndOfTheLogBehindItsMessage() throws Exception {
+        server.lists(Map.of("broker-a", server.address())).endsAt(100);
+        cluster.start(600_000).toCompletableFuture().get(20, SECONDS);
+
+        exchange.receive("other", () -> new MessageNotices(1, List.of(new ArrivalNotice(QUEUE, "broker-a", 700))));
+
+        assertThat(queues.recentPoint().at("broker-a")).isGreaterThan(700);
     }
 
     @Test

@@ -102,6 +102,22 @@ final class FeedTest {
     }
 
     @Test
+    void leavesNoGapIfAPullThatWasSentAheadReturnsFewerEntries() throws Exception {
+        entries = LongStream.range(0, 200).map(i -> 100 * i).boxed().toList();
+        server.answers(RequestCode.PULL_MESSAGE, request -> {
+            PullMessageRequestHeader asked = ScriptedQueue.askedBy(request);
+            asked.setMaxMsgNums(10);
+            return asked.getQueueOffset() == 32 ? new ScriptedQueue(entries, 0, List.of(NAME)).pulled(asked) : pulled(request);
+        });
+        feed.start();
+
+        done(feed.reach(19_900));
+
+        assertThat(read).isEqualTo(entries);
+        assertThat(gaps).hasValue(0);
+    }
+
+    @Test
     void reachesAMessageOfAnotherQueueOnlyBehindItsEarlierEntries() throws Exception {
         startAndHold();
         entries = List.of(100L, 200L);

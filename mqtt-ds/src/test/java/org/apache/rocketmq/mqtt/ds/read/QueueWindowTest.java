@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 
 final class QueueWindowTest {
 
-    private final QueueWindow window =
-            new QueueWindow(new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters()), Host.system()));
+    private final QueueWindow window = newWindow();
 
     @BeforeEach
     void readTwoMessages() {
@@ -52,6 +51,41 @@ final class QueueWindowTest {
         for (long offset = from; offset < to; offset++) {
             window.append(List.of(StoredMessage.undeliverable(offset, offset * 100, offset * 1_000)));
         }
+    }
+
+    @Test
+    void aStartInANewLogHoldsOtherQueuesBackUntilTheEndIsRead_MQTT_4_6_0_5() {
+        window.markCaughtUp();
+
+        window.startAt(new Start(0, 131, 1));
+        assertThat(window.unreadFrom()).isEqualTo(131);
+
+        window.markCaughtUp();
+        assertThat(window.unreadFrom()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void aStartInANewLogForgetsTheAnnouncedMessages() {
+        window.announce(140, null);
+
+        window.startAt(new Start(0, 131, 1));
+        window.markCaughtUp();
+
+        assertThat(window.unreadFrom()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void theFirstStartIsANewGenerationOnlyBehindABoundary() {
+        QueueWindow behindBoundary = newWindow();
+
+        behindBoundary.startAt(new Start(5, 100, ~0L));
+
+        assertThat(behindBoundary.messages().generation()).isOne();
+        assertThat(window.messages().generation()).isZero();
+    }
+
+    private static QueueWindow newWindow() {
+        return new QueueWindow(new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters()), Host.system()));
     }
 
     @Test

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.Brokers;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -247,6 +251,166 @@ final class SharedQueueReaderTest {
         assertThat(reader.view.window().end()).isEqualTo(4);
         assertThat(pulls()).isZero();
         assertThat(searches()).isEqualTo(searches);
+    }
+
+    @Test
+    void aRunningSearchHoldsBackTheOtherQueuesOfASession_MQTT_4_6_0_5() throws Exception {
+        SubscribedQueue.Subscriber subscriber = returning(99_000);
+        CompletableFuture<Void> mayBegin = new CompletableFuture<>();
+        subscribed.add(subscriber);
+
+        subscribed.readMissed(broker, calls, null, search -> mayBegin.thenCompose(begun -> search.apply(0)));
+        assertThat(subscribed.expectsMessages(subscriber, broker.name())).isTrue();
+
+        CompletionStage<Void> searched = subscribed.searched();
+        mayBegin.complete(null);
+        done(searched);
+        assertThat(subscribed.expectsMessages(subscriber, broker.name())).isFalse();
+    }
+
+    @Test
+    void aSearchInTheFormerLogIsRepeated() throws Exception {
+        CompletableFuture<Found> inFormerLog = new CompletableFuture<>();
+        subscribed.add(returning(99_201));
+        subscribed.readMissed(broker, calls, null, search -> inFormerLog);
+        replaceThemBySix();
+
+        inFormerLog.complete(new Found(3, 3, 99_201));
+
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 6);
+    }
+
+    @Test
+    void theEndThatASlaveHasToldIsNotKeptForTheNextReader() {
+        CompletableFuture<Found> atSlave = new CompletableFuture<>();
+        subscribed.add(returning(99_201));
+        subscribed.readMissed(broker, calls, null, search -> atSlave);
+        Brokers.remove(broker);
+
+        atSlave.complete(new Found(3, 3, 99_201));
+
+        assertThat(subscribed.restAt(broker)).isNull();
+    }
+
+    @Test
+    void anOffsetThatNoEntryHasProvedGetsACheckWithTheRenewal() {
+        subscribed.add(returning(99_201));
+        subscribed.readMissed(broker, calls, null, search -> CompletableFuture.completedStage(new Found(3, 3)));
+
+        subscribed.renewOffsets(0);
+
+        assertThat(subscribed.checks.areDue()).isTrue();
+    }
+
+    @Test
+    void aSearchThatBeganBehindTheEarliestSubscriberIsRepeated() {
+        queue = List.of(99_000L, 99_100L, 99_200L);
+
+        reader.startAt(new Found(2, 3, 99_101), calls.offsetGeneration());
+
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 3);
+        assertThat(reader.window.start()).extracting(QueueWindow.Start::offset).isEqualTo(0L);
+    }
+
+    @Test
+    void aNoticeFromTheFormerLogIsNotAwaited() throws Exception {
+        replaceThemBySix();
+
+        reader.onArrival(99_300, null, null);
+
+        assertThat(reader.latestArrival()).isNotEqualTo(99_300);
+    }
+
+    @Test
+    void anEntryOfTheFeedFromTheFormerLogIsNotAppended() throws Exception {
+        long former = calls.offsetGeneration();
+        replaceThemBySix();
+        reader.check();
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 6 && reader.countSweep(1) >= 0);
+        queue = List.of(0L, 100L, 200L, 300L, 400L, 500L, 550L);
+        MessageExt lost = new MessageExt();
+        lost.setTopic("t");
+        lost.setBody(new byte[] {1});
+        lost.setCommitLogOffset(580);
+        lost.putUserProperty("INNER_MULTI_DISPATCH", QUEUE.value());
+        long position = broker.positionOf(580);
+
+        reader.onFed(List.of(new FeedEntry(lost, 6, position, position, null)), former);
+
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 7);
+        assertThat(reader.latestArrival()).isEqualTo(broker.positionOf(550));
+    }
+
+    @Test
+    void tellsOtherQueuesOfAMessageThatWasNotAnnounced() {
+        ScriptedQueue both = new ScriptedQueue(List.of(100L, 200L), 0, List.of(QUEUE.value(), "%LMQ%#"));
+        queue = both.entries();
+        server.answers(RequestCode.PULL_MESSAGE, request -> both.pulled(ScriptedQueue.askedBy(request)));
+        List<Long> told = new CopyOnWriteArrayList<>();
+        OtherQueues others = (other, at, position) -> told.add(position);
+        reader = new SharedQueueReader(
+                subscribed,
+                calls,
+                0,
+                Contexts.of(cluster.calls(), scheduler, context.meters(), context.refresh(), others));
+
+        reader.onArrival(100, null, null);
+
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 2);
+        assertThat(told).containsExactly(200L);
+    }
+
+    @Test
+    void pulledEntriesWaitUntilTheFeedHasPassedThem_MQTT_4_6_0_5() throws Exception {
+        CompletableFuture<Long> awaited = new CompletableFuture<>();
+        CompletableFuture<Void> feed = new CompletableFuture<>();
+        QueueReaderContext withLateFeed = Contexts.of(
+                cluster.calls(), scheduler, context.meters(), context.refresh(), context.otherQueues(), (at, last) -> {
+                    awaited.complete(last);
+                    return feed;
+                });
+        reader = new SharedQueueReader(subscribed, calls, 0, withLateFeed);
+        queue = List.of(99_000L);
+
+        reader.check();
+        assertThat(done(awaited)).isEqualTo(99_000);
+        assertThat(reader.window.end()).isZero();
+
+        feed.complete(null);
+        await().atMost(20, SECONDS).until(() -> reader.window.end() == 1);
+    }
+
+    @Test
+    void stopsWaitingForAnAnnouncedMessageThatTheBrokerHasLost() throws Exception {
+        readThreeMessages();
+        reader.onArrival(99_300, null, null);
+        server.endsAt(99_250);
+        done(cluster.commitLogs().refresh(broker));
+
+        reader.check();
+
+        await().atMost(20, SECONDS).until(() -> reader.latestArrival() == 99_200);
+    }
+
+    @Test
+    void pullsASecondMessageThatWasAnnouncedWhileItWaitedForTheFeed() {
+        Feed.Listener unused = new Feed.Listener() {
+            @Override
+            public void onEntries(QueueAddress of, long first, PullResponse entries, long logGeneration) {}
+
+            @Override
+            public void onGap() {}
+        };
+        Feed stuck = new Feed(cluster.calls(), QueueAddress.ofLightQueue(broker, "%LMQ%feed"), () -> 0, unused, context);
+        readThreeMessages();
+        queue = List.of(99_000L, 99_100L, 99_200L, 99_300L);
+
+        reader.onArrival(99_300, null, stuck);
+        reader.onArrival(99_400, null, stuck);
+        await().atMost(20, SECONDS).until(() -> reader.window.end() == 4);
+        queue = List.of(99_000L, 99_100L, 99_200L, 99_300L, 99_400L);
+
+        await().atMost(20, SECONDS).until(() -> reader.window.end() == 5);
     }
 
     private void feed(int firstOffset, long... positions) {

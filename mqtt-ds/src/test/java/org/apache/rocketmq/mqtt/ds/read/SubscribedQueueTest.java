@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
+import org.apache.rocketmq.mqtt.common.internal.port.Offer;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -121,6 +128,90 @@ final class SubscribedQueueTest {
         assertThat(subscriber.needs(new Arrival(broker, 99, true))).isFalse();
         assertThat(subscriber.needs(new Arrival(broker, ArrivalListener.UNKNOWN, true)))
                 .isFalse();
+    }
+
+    @Test
+    void aSubscriberThatComesAfterTheMessagesWereReadLearnsOfThem() {
+        StartPoint from = new StartPoint(Map.of(broker.name(), 800L));
+        queue.add(subscriber(from, false));
+        SharedQueueReader reader = readerAfterAnArrival();
+        reader.window.startAt(new QueueWindow.Start(0, 800, 0));
+        reader.window.append(List.of(StoredMessage.undeliverable(0, 900, 0)));
+        List<SharedQueue> signalled = new ArrayList<>();
+
+        queue.add(new SubscribedQueue.Subscriber(from, false, signalled::add, Runnable::run));
+
+        assertThat(signalled).isEqualTo(List.of(reader.view));
+    }
+
+    @Test
+    void offersBeginOnlyAfterAnOwnMessageAtTheSameBroker_MQTT_4_6_0_5() {
+        Session session = join(false);
+
+        assertThat(queue.offer(offer())).isFalse();
+        queue.announcedAt = "another";
+        assertThat(queue.offer(offer())).isFalse();
+        queue.announcedAt = broker.name();
+        assertThat(queue.offer(offer())).isTrue();
+
+        assertThat(session.offers).isOne();
+    }
+
+    @Test
+    void aQueueWithSeveralSubscribersLeavesNoneWaitingForADeferredWrite() {
+        join(false);
+        join(false);
+        queue.announcedAt = broker.name();
+
+        assertThat(queue.offer(offer())).as("the write must not wait").isFalse();
+    }
+
+    @Test
+    void aStoredMessageIsNotOfferedWhileTheSubscriberMayHaveMissedOthers_MQTT_4_6_0_5() {
+        Session session = join(true);
+
+        queue.offerFirst(broker, offer());
+
+        assertThat(session.offers).isZero();
+    }
+
+    @Test
+    void aStoredMessageIsOfferedToANewSubscriberUnlessACheckIsDue_MQTT_4_6_0_5() {
+        Session session = join(false);
+        queue.offerFirst(broker, offer());
+        assertThat(session.offers).isOne();
+
+        queue.checks.add(1, 0);
+        queue.offerFirst(broker, offer());
+        assertThat(session.offers).isOne();
+    }
+
+    private static final class Session implements QueueListener, Offer.Taker {
+        int offers;
+
+        @Override
+        public void onNews(SharedQueue shared) {}
+
+        @Override
+        public boolean takesOffers() {
+            return true;
+        }
+
+        @Override
+        public void onOffer(Offer offer) {
+            offers++;
+        }
+    }
+
+    private Session join(boolean isResumed) {
+        Session session = new Session();
+        queue.add(new SubscribedQueue.Subscriber(StartPoint.EARLIEST, isResumed, session, Runnable::run));
+        return session;
+    }
+
+    private Offer offer() {
+        Message message = new Message(new TopicName("a"), Payload.EMPTY, Qos.AT_LEAST_ONCE, false, null);
+        return Offer.ofStored(message, new Offer.Place(broker.name(), 900, -1), 0);
     }
 
     private SharedQueueReader readerAfterAnArrival() {

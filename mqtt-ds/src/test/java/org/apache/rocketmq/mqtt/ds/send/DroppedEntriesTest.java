@@ -255,6 +255,18 @@ final class DroppedEntriesTest {
                 .containsExactly('x', 'y');
     }
 
+    @Test
+    void theNextMessageWaitsForTheCopyOfOneWhoseBurstHasNoReference_MQTT_4_6_0_5() throws Exception {
+        add("a", original(Map.of(MessageProperties.REFERENCE, "copies.burst")));
+        Message next = new Message(MESSAGE.topic(), Payload.ofUtf8("y"), MESSAGE.qos(), false, MESSAGE.publisher());
+
+        CompletionStage<Void> repeated = store.appendOnce(MESSAGE, KEY, true, () -> true);
+        done(store.appendOnce(next, "next", false, () -> true));
+        done(repeated);
+
+        assertThat(entriesOf(OLD)).map(entry -> (char) entry.getBody()[0]).containsExactly('x', 'y');
+    }
+
     private void repeat() throws Exception {
         done(store.appendOnce(MESSAGE, KEY, true, () -> true));
     }

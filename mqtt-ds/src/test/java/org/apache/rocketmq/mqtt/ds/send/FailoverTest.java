@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -187,6 +191,27 @@ final class FailoverTest {
     }
 
     @Test
+    void noMessageOfABurstOvertakesOneThatItsClientSendsAgain_MQTT_4_6_0_5() throws Exception {
+        LmqMessageStore store = start(new TestSettings(names.address()));
+        AtomicBoolean isConnected = new AtomicBoolean(true);
+        Message refused = message(1, Qos.EXACTLY_ONCE);
+        first.refuses = message -> refused.topic().equals(MessageCodec.topicOf(message)) && isConnected.getAndSet(false);
+        first.mayAnswer = new CompletableFuture<>();
+        CompletionStage<Void> before = store.append(message(0, Qos.AT_LEAST_ONCE));
+        await().atMost(20, SECONDS).until(() -> first.server.asked().contains(RequestCode.SEND_MESSAGE_V2));
+
+        List<CompletionStage<Void>> burst = List.of(
+                store.appendOnce(refused, "key", false, new OfConnection(isConnected::get)),
+                store.append(message(2, Qos.AT_LEAST_ONCE)),
+                store.append(message(3, Qos.AT_LEAST_ONCE)));
+        first.mayAnswer.complete(null);
+
+        done(before);
+        burst.forEach(each -> assertThatThrownBy(() -> done(each)).hasMessageContaining("system busy"));
+        assertThat(first.references()).isEmpty();
+    }
+
+    @Test
     void restoresALostReferenceForTheMessagesThatTheNewMasterHas() throws Exception {
         LmqMessageStore store = start(new TestSettings(names.address()));
         done(burst(store, Qos.AT_LEAST_ONCE, Qos.AT_MOST_ONCE, Qos.AT_LEAST_ONCE, Qos.AT_LEAST_ONCE));
@@ -329,6 +354,28 @@ final class FailoverTest {
         return stage.toCompletableFuture().get(20, SECONDS);
     }
 
+    private record OfConnection(BooleanSupplier isConnected) implements PublishStore.Attempt {
+        @Override
+        public String key() {
+            return "key";
+        }
+
+        @Override
+        public boolean mayBeStored() {
+            return false;
+        }
+
+        @Override
+        public long receivedAt() {
+            return 0;
+        }
+
+        @Override
+        public boolean getAsBoolean() {
+            return isConnected.getAsBoolean();
+        }
+    }
+
     private static final class Master {
         final ScriptedServer server = new ScriptedServer()
                 .hasEmptyQueues()
@@ -338,7 +385,8 @@ final class FailoverTest {
         volatile CompletableFuture<Void> mayAnswer = CompletableFuture.completedFuture(null);
         volatile Runnable beforeAnswer = () -> {};
         volatile @Nullable Runnable insteadOfReference;
-        volatile int code = ResponseCode.SUCCESS;
+        volatile Predicate<MessageExt> refuses = message -> false;
+ volatile int code = ResponseCode.SUCCESS;
 
         Master() {
             endsAt(START);
@@ -365,7 +413,10 @@ final class FailoverTest {
                     message,
                     MessageDecoder.string2messageProperties(
                             request.getExtFields().get("i")));
-            Runnable instead = insteadOfReference;
+            if (refuses.test(message)) {
+return ScriptedServer.code(ResponseCode.SYSTEM_BUSY, "[REJECTREQUEST]system busy");
+}
+Runnable instead = insteadOfReference;
             if (instead != null && Reference.sizeOf(message) > 0) {
                 instead.run();
                 return ScriptedServer.code(ResponseCode.SYSTEM_BUSY, "[REJECTREQUEST]system busy");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -83,6 +84,7 @@ final class MessagesInFlightTest {
     private final Cluster cluster =
             new Cluster(List.of(names.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
     private LmqMessageStore store = store(ClientIdUse.NONE);
+    private volatile int bytesPerSend = 10;
 
     private LmqMessageStore store(ClientIdUse use) {
         Nodes nodes = new InMemoryCluster().join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)));
@@ -177,6 +179,42 @@ final class MessagesInFlightTest {
         allOf(append(Qos.EXACTLY_ONCE)).get(20, SECONDS);
         assertThat(String.join("", sent)).isEqualTo("01234" + place);
         assertThat(String.join("", acknowledged)).isEqualTo("01234");
+    }
+
+    @Test
+    void doesNotRepeatAQos0MessageThatMayBeStoredBehindARefusedOne_MQTT_4_3_1_1() throws Exception {
+        start(ORDERED);
+        routes.add(new TopicFilter("a/#"));
+        failures.put("1", BUSY);
+        failures.put("2", FAILED);
+
+        append(Qos.AT_MOST_ONCE).get(4).get(20, SECONDS);
+
+        assertThat(String.join("", sent)).isEqualTo("012341");
+    }
+
+    @Test
+    void doesNotRepeatTheMessagesBehindOneThatIsRefusedForGood() throws Exception {
+        start(ORDERED);
+        routes.add(new TopicFilter("a/#"));
+        failures.put("2", ScriptedServer.code(ResponseCode.MESSAGE_ILLEGAL, "the message is illegal"));
+
+        append(Qos.AT_LEAST_ONCE).get(4).get(20, SECONDS);
+
+        assertThat(String.join("", sent)).isEqualTo("01234");
+        assertThat(String.join("", acknowledged)).isEqualTo("0134");
+    }
+
+    @Test
+    void stopsParallelSendsToABrokerThatHasChangedTheirOrder_MQTT_4_6_0_5() throws Exception {
+        start(ORDERED);
+        routes.add(new TopicFilter("a/#"));
+        bytesPerSend = -10;
+        assertThat(cluster.brokers()).allMatch(Broker::keepsOrder);
+
+        allOf(append(Qos.AT_LEAST_ONCE)).get(20, SECONDS);
+
+        assertThat(cluster.brokers()).noneMatch(Broker::keepsOrder);
     }
 
     @Test
@@ -290,7 +328,7 @@ final class MessagesInFlightTest {
         stored.setCode(ResponseCode.SUCCESS);
         SendMessageResponseHeader header = (SendMessageResponseHeader) stored.readCustomHeader();
         header.setMsgId(IntStream.range(0, payloads.size())
-                .mapToObj(i -> "7F00000100002A9F" + String.format("%016X", 600 + 10 * sent.size() + i))
+                .mapToObj(i -> "7F00000100002A9F" + String.format("%016X", 600 + bytesPerSend * sent.size() + i))
                 .collect(Collectors.joining(",")));
         header.setQueueId(0);
         header.setQueueOffset(0L);

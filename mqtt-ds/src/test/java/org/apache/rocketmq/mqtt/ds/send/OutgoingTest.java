@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import org.apache.rocketmq.mqtt.common.internal.host.ManualHost;
+import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
+import org.apache.rocketmq.mqtt.ds.broker.InterruptedSends;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -23,6 +27,7 @@ import org.junit.jupiter.api.Test;
 final class OutgoingTest {
 
     private final Broker broker = Brokers.knownTo(500);
+    private final ManualHost host = new ManualHost();
     private final AtomicLong clock = new AtomicLong();
     private final PauseDetector pauses = new PauseDetector(clock::get);
     private final InMemoryCluster.Member nodes = new InMemoryCluster().join("here");
@@ -131,6 +136,76 @@ final class OutgoingTest {
         message.identify(new Outgoing.Identity(() -> List.of("a", "b"), StartPoint.EARLIEST.with(broker.name(), 7)));
         message.addKeysFor(broker);
         assertThat(message.properties).containsEntry("mqttOnce", "7,a,b");
+    }
+
+    @Test
+    void aSearchFromBeforeAnUnansweredSendIsNotUsed_MQTT_4_3_3_2() {
+        Outgoing message = pending(deduplication(true));
+        message.searchStarted(new Outgoing.Search(0, CompletableFuture.completedStage(Optional.empty())));
+
+        message.unanswered(new QueueAddress(broker, "t", 0));
+
+        assertThat(message.takeSearch()).isNull();
+    }
+
+    @Test
+    void aReferenceIsSearchedForOnlyAtItsBroker() {
+        Outgoing reference = pending(deduplication(true));
+        reference.bindTo(broker);
+
+        assertThat(reference.possibleBrokers(List.of(Brokers.named("other"), broker))).containsOnlyKeys(broker);
+    }
+
+    @Test
+    void theTimeOfAMessageWithAKeyBeginsWithItsFirstTurn() {
+        Outgoing withKey = dueInAMinute(deduplication(false));
+        Outgoing withoutKey = dueInAMinute(null);
+
+        host.pass(Duration.ofMinutes(2));
+        withKey.beginTurn();
+        withoutKey.beginTurn();
+        assertThat(withKey.isLate()).isFalse();
+        assertThat(withoutKey.isLate()).isTrue();
+
+        host.pass(Duration.ofMinutes(1));
+        withKey.beginTurn();
+        assertThat(withKey.isLate()).isTrue();
+    }
+
+    @Test
+    void aWithdrawnMessageEndsOnlyWhenNoSendCanBeOnItsWay_MQTT_4_3_3_2() {
+        Outgoing message = dueInAMinute(deduplication(false));
+        message.isWithdrawn = () -> true;
+        message.beginTurn();
+        message.addKeysFor(broker);
+        message.unanswered(new QueueAddress(broker, "t", 0));
+
+        message.endIfWithdrawn(false);
+        assertThat(message.isLate()).as("its connection is open").isFalse();
+
+        Brokers.loseSends(broker);
+        message.endIfWithdrawn(false);
+        assertThat(message.isLate()).as("the broker may still read it").isFalse();
+
+        host.pass(Duration.ofNanos(InterruptedSends.READ_NANOS));
+        message.endIfWithdrawn(false);
+        assertThat(message.isLate()).isTrue();
+    }
+
+    @Test
+    void aMessageThatWasNeverSentEndsAtOnceIfTheGatewayReachesNoBroker() {
+        Outgoing message = dueInAMinute(null);
+
+        message.endIfWithdrawn(false);
+        assertThat(message.isLate()).isFalse();
+
+        message.endIfWithdrawn(true);
+        assertThat(message.isLate()).isTrue();
+    }
+
+    private Outgoing dueInAMinute(@Nullable Once deduplication) {
+        long deadline = host.nanos() + Duration.ofMinutes(1).toNanos();
+        return new Outgoing(Map.of(), new byte[0], deduplication, false, Outgoing.ALWAYS, 0, deadline, host);
     }
 
     private Outgoing forSubscribers() {
