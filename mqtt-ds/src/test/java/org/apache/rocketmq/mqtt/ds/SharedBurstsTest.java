@@ -100,7 +100,8 @@ final class SharedBurstsTest {
     @Test
     void storeMessagesWithAKeyAlone() throws Exception {
         done(Stages.all(loop.submit(() -> messages(20, 0, 1).stream()
-                        .map(each -> a.server.store().appendOnce(each, each.topic().value(), false, () -> true))
+                        .map(each ->
+                                a.server.store().appendOnce(each, each.topic().value(), false, () -> true))
                         .toList())
                 .get(30, SECONDS)));
 

@@ -85,7 +85,10 @@ public final class QueuePlacement {
         this.entries = meters.counter("mqtt_store_bucket_entries");
     }
 
-    /** Whether messages with light queues must wait until all gateways read buckets. At a low rate, they use the reserve. */
+    /**
+     * Begins the agreement on buckets if the room is scarce. Returns whether messages with light queues must wait until
+     * all gateways read buckets. At a low rate, they use the reserve and do not wait.
+     */
     public boolean beginBucketsIfDue(Broker broker) {
         return broker.boundaryState().holdsSends() || (broker.boundary() == null && beginBucketsIfDue());
     }

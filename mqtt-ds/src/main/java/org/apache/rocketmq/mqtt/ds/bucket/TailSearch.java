@@ -37,18 +37,25 @@ record TailSearch(
     private static final int MOST_BYTES = 16 << 10;
 
     /**
-     * Needs no pull if the queue ends with the known entry. That does not prove the offset, because an operator can delete a
-     * queue, so no reader may start there.
+     * Needs no pull if the queue still ends with the entry that the session knows. That does not prove the offset: an
+     * operator may have deleted the queue, and it may have grown to the same end. So no reader may start there without
+     * a pull. See {@code KnownEntryStoriesTest#theNextMessageShowsThatAQueueWasDeletedByHand}.
      *
      * @param needsProof whether a reader starts in any case
-     * @param shownEnd an earlier end of the queue, behind the known entry; otherwise 0. The pull then tells the present one
+     * @param shownEnd an earlier end of the queue, behind the known entry; otherwise 0. The pull then tells the present
+     *     end
      */
     CompletionStage<Found> run(@Nullable KnownEntry known, boolean needsProof, long shownEnd) {
         Broker broker = queue.broker();
+        // After a failover, the new log may lack the known entry, and the queue may have grown to the same end with
+        // other messages. (TailSearchTest#doesNotTrustTheOffsetOfAKnownEntryFromAnotherLog) And an entry at or behind
+        // the position was read but not delivered, so the session needs it again.
+        // (TailSearchTest#findsAKnownEntryThatTheSessionHasNotPassed)
         if (known == null || known.logGeneration() != broker.logGeneration() || known.position() >= position) {
             return end(shownEnd).thenCompose(this::runBefore);
         }
-        // Otherwise the queue may have been deleted, and a pull would create it.
+        // If the known entry has expired, the broker may have deleted the queue. A pull would create it again, and an
+        // equal end may belong to a new queue. (TailSearchTest#doesNotTrustTheOffsetOfAKnownEntryThatHasExpired)
         boolean isKept = broker.logStart().keeps(known.position(), broker.host().nanos());
         if (isKept && needsProof) {
             return runFrom(known.offset(), MOST_ENTRIES);
@@ -62,11 +69,18 @@ record TailSearch(
         });
     }
 
-    /** A search in the index would take an earlier end for the present one. */
+    /**
+     * An earlier end saves a request only before a pull, whose answer has the present end. A search in the index would
+     * take the earlier end for the present end, and miss the messages between them.
+     */
     private CompletionStage<Long> end(long shown) {
         return shown > 0 && inIndex == null ? CompletableFuture.completedStage(shown) : calls.endAtMaster(queue);
     }
 
+    /**
+     * Pulls the last two entries: the usual case is one missed message, and the entry before it proves that it is the
+     * first.
+     */
     private CompletionStage<Found> runBefore(long end) {
         return inIndex != null && end > 2 ? inIndex.apply(end) : runFrom(Math.max(0, end - 2), Math.min(2, end));
     }
@@ -94,10 +108,14 @@ record TailSearch(
             before--;
         }
         long offset = first + before;
+        // All pulled entries are at or behind the position, so the session may have missed earlier entries too.
+        // (TailSearchTest#searchesBeforeThePulledEntriesIfAllAreNew)
         if (before == 0 && first > 0) {
             return searchBefore(first, end);
         }
-        if (before == entries.size() && offset < end) { // the answer is full
+        // All pulled entries are before the position, and the queue has more. The position may be further on.
+        // (TailSearchTest#searchesBehindThePulledEntriesIfAllAreOld)
+        if (before == entries.size() && offset < end) {
             return searchBefore(end, end);
         }
         long from = before == 0 ? 0 : positionOf(entries.get(before - 1)) + 1;

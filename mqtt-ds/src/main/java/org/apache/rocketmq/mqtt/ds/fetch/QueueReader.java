@@ -115,10 +115,12 @@ public record QueueReader(
      */
     public CompletionStage<ReadResult> decode(
             PullResponse response, long generation, long offset, int max, Supplier<Map<Long, Message>> announced) {
+        // The queue ends before the offset. At a master, that shows lost messages, and the reader starts again. A slave
+        // may only be behind, so the pull is repeated. BrokerCalls checks this for single queues, but a queue with a
+        // bucket adds up two ends.
         if (response.outcome() == PullResponse.Outcome.OFFSET_MOVED
                 && response.next() < offset
                 && queue.broker().readSource().isSlave()) {
-            // A queue with a bucket adds up two ends. Those of a slave that lags do not show a loss.
             throw new GatewayException(Category.RETRY, queue + " ends at " + response.next() + " at a slave");
         }
         int count = response.messages().size();
@@ -130,7 +132,9 @@ public record QueueReader(
         for (MessageExt stored : response.messages()) {
             long at = first + messages.size();
             long position = queue.broker().positionOf(Reference.lastOffsetOf(stored));
-            // A lost entry would raise the mark beyond the end of the new log, which then looks like a further loss.
+            // The entries were pulled, and then the broker has lost them. Their positions would raise the known end of
+            // the log beyond the new log's end, which would then look like a further loss.
+            // (SharedQueueReaderTest#lostEntriesThatWaitedForTheFeedStartNoFurtherLogGeneration)
             if (offsetGeneration() != generation) {
                 throw new GatewayException(Category.RETRY, queue + ": the entries may be from a former log");
             }
@@ -193,6 +197,11 @@ public record QueueReader(
                         });
     }
 
+    /**
+     * A subscriber gets a message of QoS 2 that only the master has, the master fails, and the publisher repeats the
+     * message. The next master stores it again, and the subscriber gets it twice. So with {@code awaitSlave}, the
+     * entries wait until a slave has the last such message.
+     */
     private CompletionStage<Void> whenQos2IsAtSlave(List<StoredMessage> entries, PullResponse response) {
         for (int i = entries.size() - 1; i >= 0; i--) {
             if (hasQos2(entries.get(i))) {

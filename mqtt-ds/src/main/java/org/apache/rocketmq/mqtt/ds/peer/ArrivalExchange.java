@@ -48,8 +48,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges arrivals with other gateways: own arrivals are announced to the readers of this node first, then to the
- * peers with matching subscriptions; those of peers only to the readers of this node. Thread-safe.
+ * Exchanges arrivals with other gateways. A message that this gateway has stored is announced to its own readers first,
+ * and then to the peers with matching subscriptions. A peer's notice goes only to this gateway's readers. Thread-safe.
  */
 public final class ArrivalExchange implements ArrivalListener, RouteListener {
 
@@ -76,7 +76,9 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     private final Meters.Counter invalid;
     private final Map<String, PeerOutbox> outboxes = new ConcurrentHashMap<>();
 
-    /** For subscribers at other gateways that this one learns of after it has announced a message. */
+    /**
+     * The latest arrivals, for peers whose subscriptions this gateway learns of only after it has announced a message.
+     */
     private final RecentArrivals recent;
 
     /** Counts the changes of the routes that can add a recipient. */
@@ -85,7 +87,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     private final boolean isCluster; // whether there may be other nodes
     private final boolean takesMessages;
     private final String ownFeed;
-    /** With the names of their feeds. */
+    /** The other gateways with a lease, and the names of their feeds. */
     private volatile Map<String, String> livingPeers = Map.of();
 
     private volatile LongConsumer onEndedRun = run -> {};
@@ -179,6 +181,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         if (!protocol.hasFeeds()) {
             return Recipients.UNKNOWN;
         }
+        // Read before the routes, so that a peer that joins in between makes the result outdated: see tellPeers().
         long before = revision.get();
         Map<String, String> living = livingPeers;
         // A broker at its quota would refuse the message for a feed that it lacks.
@@ -196,7 +199,9 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
                     if (feeds.size() < most) {
                         feeds.add(living.get(node));
                     } else if (!feeds.contains(living.get(node))) {
-                        // This gateway may end before it announces the message.
+                        // Only our notice will announce the message to this peer, and we may end before we send it. So
+                        // the peer is warned before the send, and checks all its queues if a gateway ends soon.
+                        // (RecipientsTest#aGatewayLearnsBeforeTheSendThatItsFeedIsLeftOut)
                         send(node, ArrivalNotice.signal(ArrivalNotice.FEED_LEFT_OUT, broker.name()));
                     }
                 }
@@ -205,7 +210,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         return new Recipients(feeds, readers, before);
     }
 
-    /** The other gateways with subscribers of a queue. The routes can still name a dead one. */
+    /** The other gateways with subscribers of a queue. Dead gateways are left out: the routes can still name them. */
     private List<String> readersOf(QueueName queue, Map<String, String> living) {
         if (living.isEmpty()) {
             return List.of();
@@ -243,6 +248,8 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         if (position != UNKNOWN && !broker.isOfEarlierGeneration(position)) {
             firstMessages.offer(queue, broker, position, content, run);
         }
+        // The first message of a run may follow an entry that the former reader of the service's topic has stored and
+        // never announced. Subscribers must read the queue, or this message would overtake that entry.
         return run.isFirstInQueue() ? null : content;
     }
 
@@ -256,8 +263,12 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         if (!isCluster) {
             return;
         }
-        // Before the routes are read: a peer that subscribes in between is notified twice, never not at all.
+        // Before the routes are read. A peer that subscribes now is either in the routes, or sendRecent() finds this
+        // arrival. It may be notified twice, but is never missed.
         recent.add(queue, broker, position);
+        // The recipients were chosen before the send. A peer that has subscribed since then is not among them, and the
+        // message is not in its feed, so the routes are read again.
+        // (RecipientsTest#aGatewayThatSubscribesDuringTheSendIsNotified)
         List<String> known = to.revision() == revision.get() ? to.peers().get(queue) : null;
         Map<String, String> living = livingPeers;
         for (String node : known == null ? readersOf(queue, living) : known) {
@@ -332,6 +343,12 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         sendRecent(LmqNames.ofRetryQueue(client), node);
     }
 
+    /**
+     * A peer has got a subscriber for a queue. The subscriber's start point can be older than our knowledge of its
+     * route. Messages that we stored in between are in the queue, but not in the peer's feed, and we sent no notice. So
+     * the recent arrivals are sent now. See {@code ArrivalExchangeTest#notifiesANewSubscriberOfRecentMessages}. If the
+     * list has dropped a recent arrival, the peer checks its new subscriptions.
+     */
     private void sendRecent(QueueName queue, String node) {
         revision.incrementAndGet(); // first: a message that is not among the recent ones yet gets new recipients
         for (Arrival each : recent.of(queue)) {
@@ -373,6 +390,8 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
                 invalid.increment();
                 LOG.debug("from={} broker={} queue={} unknown broker", from, notice.broker(), notice.queue());
             } else if (broker.isOfLaterGeneration(notice.position())) {
+                // The peer knows of a failover that this gateway has not seen yet. A reader that looked now would
+                // search the old log, so the notice waits until the new generation is known here.
                 futureGenerations.add(notice, broker);
             } else {
                 announce(futureGenerations.behindWaiting(notice), broker, decoded.stream());
@@ -380,12 +399,17 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         }
     }
 
-    /** Positions of another log generation are not comparable, so they are announced as unknown. */
+    /**
+     * A position of another log generation cannot be compared with the readers' positions, so it is announced as
+     * unknown.
+     */
     private void announce(ArrivalNotice notice, Broker broker, long stream) {
         long position = notice.position();
         boolean isComparable = !broker.isOfLaterGeneration(position) && !broker.isOfEarlierGeneration(position);
         if (isComparable && position != UNKNOWN) {
-            broker.acknowledgedAt(position); // clients that connect again start behind it
+            // The known end of the log moves behind this message, so that a client that connects now starts behind it.
+            // (RecipientsTest#aNoticeMovesTheKnownEndOfTheLogBehindItsMessage)
+            broker.acknowledgedAt(position);
         }
         Content content = notice.message() == null || !takesMessages
                 ? null
@@ -426,7 +450,11 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
             });
         }
 
-        /** The generation can become known before the notices that wait. No later message may pass them [MQTT-4.6.0-5]. */
+        /**
+         * The generation can become known by another way while notices still wait here. A later notice then loses its
+         * message, or subscribers would get that from memory before the messages of the waiting notices [MQTT-4.6.0-5].
+         * See {@code FutureGenerationNoticesTest#letsNoMessageFromMemoryPassTheNoticesThatWait_MQTT_4_6_0_5}.
+         */
         ArrivalNotice behindWaiting(ArrivalNotice notice) {
             return waiting.get() == 0 ? notice : notice.withoutMessage();
         }

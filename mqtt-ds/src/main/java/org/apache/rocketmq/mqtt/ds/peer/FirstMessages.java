@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.ds.read.SubscribedQueues;
 
 /**
  * Offers a service's stored message to a subscriber whose queue has no reader yet, as for most commands to a fleet.
- * Otherwise it would wait until a new reader has found it at the broker. Thread-safe.
+ * Otherwise the subscriber would wait until a new reader has found the message at the broker. Thread-safe.
  */
 final class FirstMessages {
     private static final int MOST_SENDERS = 4_096;
@@ -21,10 +21,14 @@ final class FirstMessages {
     private final SubscribedQueues queues;
     private final MissedMessageSweep sweep;
 
-    /** The first log position that each has announced. Its later messages are all announced, and the feed has the earlier ones. */
+    /**
+     * For each sender, the log position of the first message that it has announced here. The sender announces all its
+     * later messages. Earlier messages are known only from the feed.
+     */
     private final Cache<Sender, Long> starts =
             CacheBuilder.newBuilder().maximumSize(MOST_SENDERS).build();
 
+    /** One run of a reader of services' messages, for one broker, as long as no notice of its gateway was lost. */
     private record Sender(long stream, long run, String broker) {}
 
     FirstMessages(SubscribedQueues queues, MissedMessageSweep sweep) {
@@ -32,12 +36,17 @@ final class FirstMessages {
         this.sweep = sweep;
     }
 
-    /** To be called before the message is announced. It must not overtake one of a former reader [MQTT-4.6.0-5]. */
+    /** To be called before the message is announced. */
     void offer(QueueName queue, Broker broker, long position, Content content, Run run) {
         if (!Offer.suits(content.message()) || !queues.lacksReader(queue, broker)) {
             return;
         }
         Long start = starts.asMap().putIfAbsent(new Sender(content.stream(), run.id(), broker.name()), position);
+        // The former reader of the topic, or a lost notice, may have left an earlier command in this queue. The offer
+        // would overtake it [MQTT-4.6.0-5]. So the feed must have shown all entries before this sender's start.
+        // (CommandCostTest#aFirstCommandDoesNotOvertakeOneWhoseNoticeWasLost_MQTT_4_6_0_5) And the subscription must be
+        // so old that its messages are in the feed, with no check open.
+        // (CommandCostTest#aDeviceThatHasJustComeReadsItsQueueFirst_MQTT_4_6_0_5)
         if (start != null && queues.hasFeedPassed(broker, start) && sweep.isSettled(queue)) {
             Offer.Place place =
                     new Offer.Place(broker.name(), position, content.part().number());

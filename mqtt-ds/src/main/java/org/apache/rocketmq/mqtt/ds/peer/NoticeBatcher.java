@@ -71,8 +71,10 @@ final class NoticeBatcher {
     }
 
     /**
-     * A notice takes another way, and may come later than those that are offered now: they get a new stream. The waiting
-     * ones were offered before it. They lose their messages, so that the new stream does not begin with them.
+     * A notice takes another way, and may arrive after later notices. These get a new stream, whose first message the
+     * peer reads from the queue. The waiting notices lose their messages. Otherwise one of them would be that first
+     * message, and the later messages would be delivered from memory too early.
+     * See {@code PeerOutboxTest#beginsANewStreamBehindANoticeThatTakesAnotherWay}.
      */
     synchronized void beginStream() {
         stream++;

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends notices to one gateway while it lives. If the link fails, the notices of messages that are not in its feed are
- * stored there. Thread-safe.
+ * Sends notices to one peer while it lives. If the link fails, the peer still finds the messages that are in its feed.
+ * The notices of other messages are then stored in that feed. Thread-safe.
  */
 final class PeerOutbox {
 
@@ -46,13 +46,16 @@ final class PeerOutbox {
     private final AtomicBoolean hasDropped = new AtomicBoolean();
     private volatile boolean closed;
 
-    /** From a failed request until the gateway answers again, so that publishers do not wait for it a second time. */
+    /**
+     * True from a failed request until the peer answers again. Otherwise each step of a publisher would wait for
+     * another time-out of the link. See {@code PeerOutboxTest#nothingWaitsASecondTimeForALinkThatFails}.
+     */
     private volatile boolean isLinkFailing;
 
     private volatile boolean isStoreFailing;
     /** Counts the notices of messages that are not in the gateway's feed. */
     private final AtomicLong unfed = new AtomicLong();
-    /** So many of them are confirmed or stored. */
+    /** So many of these notices are confirmed or stored. */
     private final AtomicLong known = new AtomicLong();
 
     /** Counters for all nodes. */
@@ -114,6 +117,9 @@ final class PeerOutbox {
         if (isLinkUsable()) {
             link.offer(notice);
         } else {
+            // This notice goes through RocketMQ, and the link may return before it arrives. A later notice with its
+            // message would then overtake it. The peer reads the first message of a new stream from the queue, and so
+            // finds this message first. (PeerOutboxTest#beginsANewStreamBehindANoticeThatTakesAnotherWay)
             link.beginStream();
             sendThroughFeed(notice);
         }
@@ -130,10 +136,14 @@ final class PeerOutbox {
     @Nullable
     CompletionStage<Void> whenKnown() {
         long notices = unfed.get();
+        // Messages in the feed need no wait: the peer reads its feed before it delivers a later message.
+        // (PeerOutboxTest#nothingWaitsOrIsStoredForAMessageInTheFeed)
         if (notices == known.get()) {
             return null;
         }
         CompletionStage<Void> answered = link.whenAnswered();
+        // A failed request also counts as answered, but its notices have only moved on to the store. So the wait goes
+        // on there. (PeerOutboxTest#anotherMessageIsKnownWhenItsNoticeIsStoredAfterTheLinkHasFailed)
         CompletionStage<Void> stored = answered == null
                 ? whenStored()
                 : answered.thenCompose(
@@ -145,12 +155,19 @@ final class PeerOutbox {
         return stored.thenRun(() -> known.accumulateAndGet(notices, Math::max));
     }
 
-    /** The order of topics does not outlast a broker that stores nothing, but publishers must. */
+    /**
+     * If the link is down and no broker stores the notices either, publishers go on. That gives up the order across
+     * topics at this peer, but a wait would stop their messages for all subscribers.
+     * See {@code PeerOutboxTest#nothingWaitsForANoticeThatNoBrokerStores}.
+     */
     private @Nullable CompletionStage<Void> whenStored() {
         return isStoreFailing ? null : topic.whenAnswered();
     }
 
-    /** Takes longer, so that later notices over the link could overtake this one: they need a new stream. */
+    /**
+     * Stores a notice in the peer's feed, unless the feed has the message itself. The link needs a new stream after
+     * this.
+     */
     private void sendThroughFeed(ArrivalNotice notice) {
         if (notice.isInFeed()) {
             sent.byTopic().increment();
@@ -181,7 +198,10 @@ final class PeerOutbox {
                 .add(each));
         List<CompletionStage<Void>> stores = new ArrayList<>();
         byBroker.forEach((broker, own) -> {
-            if (hasDropped.getAndSet(false)) { // notices are dropped while others wait, so a batch follows
+            // The peer must check all its queues for the dropped notices. They are dropped only while other notices
+            // wait, so a batch always follows that can say so.
+            // (PeerOutboxTest#tellsTheOtherGatewayOnceThatItHasDroppedNotices)
+            if (hasDropped.getAndSet(false)) {
                 own.add(ArrivalNotice.signal(ArrivalNotice.SOME_DROPPED, broker));
             }
             CompletableFuture<Void> done = new CompletableFuture<>();

@@ -25,10 +25,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks where the queues of a returning session end, while that session asks where the logs end. If a message waits, the
- * search can then begin with its pull, and the feed is read beside it. That saves the device two of four round trips.
+ * search can then begin with its pull, and the feed is read at the same time. That saves the device two of four round
+ * trips. See {@code RoundTripsTest#aReturningDeviceHasItsCommandAfterTwoRoundTripsToTheBroker}.
  *
- * <p>An early answer never shows that <em>no</em> message waits, because one may be stored before the absence ends. So
- * most queues are asked twice, and a returning fleet gets only a few early questions. Thread-safe.
+ * <p>An early answer never shows that <em>no</em> message waits: a message may be stored after the answer and before
+ * the session has resumed. So most queues are asked twice, and a returning fleet gets only a few early questions.
+ * Thread-safe.
  */
 final class EarlyEnds {
 
@@ -75,9 +77,12 @@ final class EarlyEnds {
             if (fault != null) {
                 LOG.debug("queue={} is searched without an early answer: {}", queue, fault.toString());
             }
+            // Only an end behind the session's known entry is news. The feed's pull begins after this answer, so it
+            // finds all entries before that end. (EarlyEndsTest#anEndThatTheSessionKnowsStartsNoPullOfTheFeed)
             return fault == null && end > passed ? new Shown(end, generation, readFeed.apply(broker)) : NOTHING;
         });
         asked.put(queue, answer);
+        // The connection may end before its session resumes, and then no search takes the answer.
         scheduler.after(KEPT_MILLIS, () -> asked.remove(queue, answer));
     }
 
@@ -85,6 +90,8 @@ final class EarlyEnds {
     Question take(QueueName name, Broker broker) {
         CompletionStage<Shown> answer =
                 asked.isEmpty() ? null : asked.remove(QueueAddress.ofLightQueue(broker, name.value()));
+        // If the broker has lost part of its log since the question, the end belongs to the old log.
+        // (EarlyEndsTest#theEndOfAFormerLogIsNotUsed)
         return answer == null
                 ? NOT_ASKED
                 : search -> answer.thenCompose(shown -> shown.generation != broker.logGeneration()
@@ -94,6 +101,9 @@ final class EarlyEnds {
 
     private static Found tellFeed(Shown shown, Found found, Broker broker) {
         PullResponse pulled = found.entries();
+        // If the queue has grown since the early answer, its last entry may be newer than the feed's pull. The feed
+        // would pass that position, although it may have missed an earlier entry for another queue.
+        // (EarlyEndsTest#theFeedPassesTheLastEntryOnlyIfTheQueueHasNotGrownSinceTheQuestion_MQTT_4_6_0_5)
         if (pulled != null && found.end() == shown.end && shown.generation == broker.logGeneration()) {
             List<MessageExt> entries = pulled.messages();
             shown.onLastEntry.accept(

@@ -26,7 +26,7 @@ final class FedEntries {
 
     /** Messages from memory that share a confirmation. A session stores their positions with each commit. */
     static final int MOST_UNCONFIRMED = 32;
-    /** Fewer are confirmed after so long without a further one. */
+    /** Fewer messages are confirmed after so long without a further message. */
     private static final long QUIET_MILLIS = 30_000;
 
     private final QueueView view;
@@ -61,13 +61,15 @@ final class FedEntries {
             takeWithBucket(entries, offsetGeneration);
             return;
         }
+        // Whatever cannot be appended below is pulled at the end of the turn.
         puller.want(entries.get(entries.size() - 1).position());
         Start known = window.start() == null ? knownStart(entries.get(0), offsetGeneration) : null;
         if (known != null) {
             puller.begin(known);
             puller.markCaughtUp();
         }
-        // A broker that cannot open the file of a new queue drops its entry, but not that of the feed.
+        // A broker that cannot open the file of a new queue drops the entry there, but keeps the entry of the feed. The
+        // window would then have an offset that the queue lacks. So a queue's first entry is pulled.
         if (window.end() == 0 && broker.opensFilesForLightQueues()) {
             puller.step();
         } else {
@@ -82,10 +84,15 @@ final class FedEntries {
             if (isConfirmed && next.isEmpty() && each.offset() > window.end()) {
                 passOthersBefore(each);
             }
+            // A gap in the offsets is a message that is in no feed, for example because a service has named the queue.
+            // The later entries must not overtake it, so they are pulled with it.
+            // (SharedQueueReaderTest#pullsAMessageThatTheFeedLacks)
             if (each.offset() == window.end() + next.size()) {
                 next.add(each.stored());
             }
         }
+        // If the broker has lost messages since the feed was pulled, equal offsets can mean different messages.
+        // (SharedQueueReaderTest#anEntryOfTheFeedFromTheFormerLogIsNotAppended)
         if (next.isEmpty() || offsetGeneration != reader.offsetGeneration() || !view.isStartValid()) {
             puller.step();
             return;
@@ -104,10 +111,16 @@ final class FedEntries {
         });
     }
 
-    /** Confirms the entries at once only if subscribers wait for them. */
+    /**
+     * With a bucket, the offsets cannot show a gap, because the entries of other queues lie in between. A request has
+     * to confirm that the feed has missed nothing. If subscribers have the messages from memory, many entries share a
+     * later request. See {@code ReaderWithBucketTest#oneRequestConfirmsManyMessagesAndTheEntriesOfOthersBetweenThem}.
+     */
     private void takeWithBucket(List<FeedEntry> entries, long offsetGeneration) {
         long last = entries.get(entries.size() - 1).position();
         Start start = window.start() == null ? presumedStart(entries.get(0), offsetGeneration) : window.start();
+        // Unconfirmed entries never enter the window. A listener that takes no early messages would miss them.
+        // (ReaderWithBucketTest#aListenerThatTakesNoEarlyMessagesFindsAllInTheWindow)
         if (start == null || start.offsetGeneration() != offsetGeneration || !view.queue.allTakeEarlyMessages()) {
             pullTo(last);
             return;
@@ -128,6 +141,7 @@ final class FedEntries {
         if (unread.isEmpty()) {
             puller.endTurn(false);
         } else if (shown.lacksMessage() || !mayStayEarly(unread)) {
+            // The feed lacks a message of this queue, or subscribers need these entries in the window.
             puller.want(last);
             confirm(shown, start, unread);
         } else {
@@ -142,12 +156,16 @@ final class FedEntries {
         }
     }
 
-    /** Null if there are none, or if a pull has taken their place. */
+    /** Null if there are no such entries. Also null after a step of the puller, which reads them from the broker. */
     private @Nullable UnconfirmedEntries unconfirmed() {
         return unconfirmedAtStep == puller.steps() ? unconfirmed : null;
     }
 
-    /** Where a new reader starts if the entry is confirmed; null if it has to search. */
+    /**
+     * Where a new reader starts if the entry is confirmed; null if it has to search. The feed must have shown the
+     * bucket without a gap since before the subscribers' start. A resumed subscriber may need older messages, so it
+     * needs a search.
+     */
     private @Nullable Start presumedStart(FeedEntry first, long offsetGeneration) {
         Start rest = view.knownStart();
         Sighting sighting = first.sighting();
@@ -224,6 +242,8 @@ final class FedEntries {
                 .run(entries::confirm)
                 .whenCompleteAsync(
                         (isConfirmed, fault) -> {
+                            // During the request, a subscriber may have joined that takes no early messages, or the
+                            // broker may have lost its log. In any doubt, the entries are pulled.
                             boolean isValid = fault == null
                                     && isConfirmed
                                     && !window.isClosed()
@@ -234,7 +254,10 @@ final class FedEntries {
                         owner);
     }
 
-    /** Keeps the messages in the window, for subscribers that have yet to take them. */
+    /**
+     * Moves the end of the window over the entries of other queues in the bucket. If the window has messages that
+     * subscribers have yet to take, it keeps them, and gets a placeholder for each such entry.
+     */
     private void passOthersBefore(FeedEntry entry) {
         long position = startOf(entry) - 1;
         if (window.messages().size() == 0 || entry.offset() - window.end() > QueueView.MOST_PER_PULL) {
@@ -263,7 +286,11 @@ final class FedEntries {
         puller.step();
     }
 
-    /** The start of the reader, if it is at this entry and all later messages are announced; otherwise null. */
+    /**
+     * The start of a new reader, if that is at this entry, so that no search is needed; otherwise null. Offset 0 proves
+     * that the queue has no earlier message. A reader with a resumed subscriber leaves its start to that subscriber's
+     * search.
+     */
     private @Nullable Start knownStart(FeedEntry first, long offsetGeneration) {
         Start rest = view.knownStart();
         if (rest != null) {

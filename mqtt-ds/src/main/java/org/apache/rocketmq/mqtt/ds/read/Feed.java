@@ -38,7 +38,10 @@ final class Feed {
 
     private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
     private static final int MOST_PER_PULL = 256;
-    /** Otherwise the round trip to the broker would limit all messages of the gateway. */
+    /**
+     * Pulls at a time while the feed is behind. With one, the round trip to the broker would limit all messages of the
+     * gateway.
+     */
     private static final int MOST_PULLS = 8;
     /** A default broker returns 32 entries for a pull, so a longer pause saves little at 500 messages a second. */
     private static final long PAUSE_MILLIS = 50;
@@ -59,27 +62,30 @@ final class Feed {
     private final StepExecutor owner;
 
     private Phase phase = Phase.WORKING;
-    /** Counts the pauses and held pulls, so that the end of an earlier one has no effect. */
+    /** Counts the pauses and held pulls, so that the late end of an earlier wait has no effect. */
     private long waits;
 
     private boolean isClosed;
     /** All entries up to this log position were handed over. Any thread reads it. */
     private volatile long readTo = -1;
-    /** The broker has shown the message at this log position in another queue, so it has indexed all before. */
+    /**
+     * The broker has shown the message at this log position in another queue, so it has indexed all messages before it.
+     */
     private long indexedTo = -1;
     /** Subscribers wait for the entry at this log position. */
     private long urgentTo = -1;
 
     private long progressNanos;
-    /** At most one for each reader. */
+    /** At most one waiter for each reader. */
     private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
 
-    /** At most one for each running pull of a reader. */
+    /** The calls of {@link #reach}, by log position. At most one for each running pull of a reader. */
     private final NavigableMap<Long, CompletableFuture<Void>> reaching = new TreeMap<>();
 
-    /** The calls of {@link #readOn} that wait for a pull, and those that have one. {@link EarlyEnds} limits them. */
+    /** The calls of {@link #readOn} whose pull has not begun. {@link EarlyEnds} limits them. */
     private final List<CompletableFuture<Void>> unread = new ArrayList<>(0);
 
+    /** The calls of {@link #readOn} whose pull has begun. They complete at the end of the feed. */
     private final List<CompletableFuture<Void>> reading = new ArrayList<>(0);
 
     private boolean isWatched;
@@ -144,7 +150,11 @@ final class Feed {
         });
     }
 
-    /** Completes when the feed has handed over all entries before a message that another light queue has shown. */
+    /**
+     * Completes when the feed has handed over all entries before a message that another light queue has shown. The feed
+     * need not have that message, so it cannot wait for it. It reads to its end with a pull that begins after this
+     * call. See {@code FeedTest#reachesAMessageOfAnotherQueueOnlyBehindItsEarlierEntries}.
+     */
     CompletionStage<Void> reach(long position) {
         return CompletableFuture.completedFuture(position).thenComposeAsync(this::whenRead, owner);
     }
@@ -160,8 +170,10 @@ final class Feed {
     }
 
     /**
-     * Begins the pull that {@link #reach} is going to need, for a message that another light queue has just shown without
-     * its log position. The result takes that position as soon as it is known.
+     * Begins the pull that {@link #reach} is going to need, for a message that another light queue has just shown
+     * without its log position. The result takes that position as soon as it is known. Only a pull that begins after
+     * this call counts: an earlier pull may have been answered before the entries were indexed.
+     * See {@code FeedTest#passesAShownMessageOnlyAfterAPullThatBeganLater}.
      */
     LongConsumer readOn() {
         CompletableFuture<Void> read = new CompletableFuture<>();
@@ -221,7 +233,10 @@ final class Feed {
         }
     }
 
-    /** Subscribers that need messages from before the start search their own queues. */
+    /**
+     * Finds the offset of the first entry to read, or after a loss of the log the offset behind the last entry read.
+     * Subscribers that need messages from before the start search their own queues.
+     */
     private void locate() {
         offset = -1;
         ahead.clear();
@@ -237,14 +252,18 @@ final class Feed {
 
     private void pull(boolean mayHold) {
         Pull early = ahead.pollFirst();
+        // A pull that was sent ahead fits only if all earlier pulls have returned as many entries as expected.
+        // Otherwise its entries would leave a gap. (FeedTest#leavesNoGapIfAPullThatWasSentAheadReturnsFewerEntries)
         if (early != null && early.offset == offset) {
             handle(early.response, pulled -> onPulled(pulled, early.indexed));
             return;
         }
         ahead.clear();
+        // Read before the request: the answer says nothing about messages that other queues show later.
         long indexed = indexedTo;
         reading.addAll(unread);
         unread.clear();
+        // A caller of reach() or readOn() needs the answer "nothing new", which the broker would hold back.
         boolean isHeld = mayHold && indexed <= readTo && reading.isEmpty();
         CompletionStage<PullResponse> pull = request(offset, MOST_PER_PULL, isHeld);
         Runnable take = () -> handle(pull, pulled -> onPulled(pulled, indexed));
@@ -252,7 +271,10 @@ final class Feed {
         pull.whenComplete((response, fault) -> owner.execute(onAnswer));
     }
 
-    /** A held pull joins the one that was given up at its offset, so that these do not pile up at the broker. */
+    /**
+     * A held pull that the feed has given up stays at the broker. The next held pull at that offset joins it, so that
+     * such pulls do not pile up there. See {@code FeedTest#leavesOneHeldPullAtTheBroker}.
+     */
     private CompletionStage<PullResponse> request(long from, int most, boolean isHeld) {
         context.meters().feedPulls.increment();
         CompletionStage<PullResponse> pull = Stages.invoke(() -> isHeld
@@ -277,6 +299,7 @@ final class Feed {
 
     private void onPulled(PullResponse response, long indexed) {
         List<MessageExt> entries = response.messages();
+        // The broker has lost part of its log during the pull, so the offset means other entries now.
         if (generation != broker.logGeneration()) {
             step(true);
         } else if (!entries.isEmpty()) {
@@ -286,13 +309,17 @@ final class Feed {
                 pullAhead(response.max(), entries.size());
                 step(false);
             } else if (offset < response.max()) {
-                onEnd(-1); // the rest would not fill a pull, so it waits for more
+                // The rest would not fill a pull, so it waits for more. The end is not reached, so indexed does not
+                // count.
+                onEnd(-1);
             } else {
                 onAllRead(indexed);
             }
         } else if (response.outcome() == PullResponse.Outcome.NOTHING_NEW) {
             onAllRead(indexed);
         } else if (response.next() > offset) {
+            // The entries before that offset have expired unread, so the queues must be checked.
+            // (FeedTest#reportsEntriesThatHaveExpired)
             offset = response.next();
             listener.onGap();
             step(true);
@@ -313,6 +340,7 @@ final class Feed {
     private void onEntries(PullResponse response) {
         List<MessageExt> entries = response.messages();
         long first = response.firstFrom(offset);
+        // The broker has deleted entries that were not read. Their queues are unknown, so all are checked.
         if (first > offset) {
             listener.onGap();
         }
@@ -338,6 +366,7 @@ final class Feed {
     private void onEnd(long indexed) {
         failures = 0;
         pass(Math.max(lastEntry, indexed));
+        // The feed pauses only while no subscriber and no reader waits for it.
         if (Math.max(urgentTo, indexedTo) > readTo || !unread.isEmpty() || !reading.isEmpty()) {
             step(true);
         } else {
@@ -374,6 +403,9 @@ final class Feed {
     private void endWaits() {
         long now = context.host().nanos();
         boolean isStuck = now - progressNanos > STUCK_NANOS;
+        // An announced entry may never reach the feed. If the feed shows nothing for a second, the reader is released
+        // and pulls its own queue. A feed that is only behind keeps its waiters, or a whole fleet would pull.
+        // (FeedTest#letsAReaderPullAnEntryThatNeverAppears)
         while (!waiters.isEmpty()
                 && (waiters.getFirst().position <= readTo
                         || (isStuck && now - waiters.getFirst().sinceNanos > STUCK_NANOS))) {
@@ -391,6 +423,8 @@ final class Feed {
         }
         owner.after(OVERDUE_MILLIS, this::watch);
         long waited = context.host().nanos() - waiters.getFirst().sinceNanos;
+        // An entry is announced, but the held pull does not return: the broker may have indexed the entry just while it
+        // began to hold the pull. A new pull finds it. (FeedTest#findsAnAnnouncedEntryThatItsHeldPullHasMissed)
         if (waited >= TimeUnit.MILLISECONDS.toNanos(OVERDUE_MILLIS) && phase == Phase.HOLDING) {
             context.meters().pullsReplaced.increment();
             step(false);

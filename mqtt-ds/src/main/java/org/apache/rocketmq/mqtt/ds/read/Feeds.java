@@ -39,7 +39,9 @@ final class Feeds implements Feed.Listener {
     private final OffsetFillers fillers;
     private final QueueReaderContext context;
     private final Map<Broker, Feed> feeds = new ConcurrentHashMap<>();
-    /** The end of each log when this process first saw it. Earlier entries were for a former one. */
+    /**
+     * The end of each log when this process first saw it. Earlier entries were for a former process of this gateway.
+     */
     private final Map<Broker, Long> starts = new ConcurrentHashMap<>();
 
     private final Map<Broker, FedBuckets> fedBuckets = new ConcurrentHashMap<>();
@@ -115,7 +117,10 @@ final class Feeds implements Feed.Listener {
         }
     }
 
-    /** All queues learn of their entries before the first gets any, so that each session keeps the order of the log. */
+    /**
+     * One pull can have message 1 for queue A and message 2 for queue B. If B got its entry before A knew of message 1,
+     * a session with both queues could send 2 first. So all queues learn of their entries before any queue gets them.
+     */
     @Override
     public void onEntries(QueueAddress feed, long first, PullResponse entries, long logGeneration) {
         fillers.onPulled(feed, first, entries);
@@ -125,11 +130,14 @@ final class Feeds implements Feed.Listener {
         FedBuckets shown =
                 buckets.hasBegun() || boundary != null ? bucketsAt(feed.broker(), generation, boundary) : null;
         for (MessageExt stored : entries.messages()) {
+            // A consumer has sent a message again with its properties. The offsets are those of the original, and the
+            // broker may have dropped the copy from the queues, so the readers look for themselves.
             if (MessageCodec.isCopy(
                     stored)) { // its offsets are those of the original, and a broker may have dropped it
                 MessageCodec.queueOffsets(stored).forEach((queue, offset) -> readers.check(queue, feed.broker()));
             } else if (name.value().equals(stored.getProperty(MessageProperties.DISPATCH_LIST))) {
-                // Any service can name a feed, and notices concern the queues of all tenants.
+                // An entry for the feed alone has notices. They count only from the gateways' own topic: any service
+                // can name a feed, and notices concern the queues of all tenants.
                 Message notices = noticeTopic.equals(stored.getTopic()) && !OffsetFillers.isFiller(stored)
                         ? MessageCodec.decode(stored)
                         : null;

@@ -38,7 +38,7 @@ final class QueuePuller {
 
     /** Between pulls for a message that the broker has not indexed yet. */
     private static final Backoff INDEX_PAUSES = new Backoff(1, 2_000);
-    /** Three minutes. Then the sweeps go on looking. */
+    /** Three minutes of pulls for a message that does not appear. Then the sweeps go on looking. */
     private static final int MAX_EMPTY_PULLS = 100;
     /** An hour of the usual sweeps: the index of a broker can stand still until an operator helps. */
     private static final int CHECKS_FOR_LATE_MESSAGE = 120;
@@ -64,7 +64,7 @@ final class QueuePuller {
 
     /** Whether a turn is running. Any thread reads it. */
     private volatile boolean isWorking;
-    /** Counts the turns, so that the end of an earlier pause has no effect. */
+    /** Counts the turns, so that the timer of an earlier turn has no effect. */
     private long turns;
     /** Log position of the latest message that the feed does not bring. */
     private long wanted = -1;
@@ -122,7 +122,7 @@ final class QueuePuller {
         return true;
     }
 
-    /** The running turn, or else the next one, has to pull a message. */
+    /** The running turn, or else the next turn, has to pull a message. */
     void want(long position) {
         wanted = Math.max(wanted, position);
     }
@@ -140,6 +140,9 @@ final class QueuePuller {
     void pullSoon(long position) {
         boolean isPaused = lacksWanted();
         want(position);
+        // If an earlier message is wanted, a turn or its timer will pull this message too. A new turn would only
+        // restart that timer, so that a steady flow would never be pulled. endTurn() chooses between a pull and a
+        // pause.
         if (position > progress.readTo() && (view.isAwaited() || !isPaused) && beginTurn()) {
             endTurn(false);
         }
@@ -160,9 +163,14 @@ final class QueuePuller {
 
     /** See {@link SharedQueueReader#startAt}. */
     void onFound(Found found, long generation) {
+        // The reader was opened during the search, for example by a reference in another device's queue. Its turn gets
+        // this result in startAfterSearch(), and a check would only cost a second pull.
         if (awaitsSearch) {
-            return; // a reference in the queue of another device has opened this reader
+            return;
         }
+        // A subscriber with an earlier position may have joined during the search. The found offset would skip its
+        // messages, so the reader searches again.
+        // (SharedQueueReaderTest#aSearchThatBeganBehindTheEarliestSubscriberIsRepeated)
         if (found.from() > view.earliest || !beginTurn()) {
             check();
         } else if (window.start() == null) {
@@ -178,6 +186,8 @@ final class QueuePuller {
             return;
         }
         steps++;
+        // This step voids the unconfirmed entries of FedEntries, so it has to read them, unless a failover has lost
+        // them.
         if (!view.isLost(window.unconfirmedTo())) {
             want(window.unconfirmedTo());
         }
@@ -199,6 +209,7 @@ final class QueuePuller {
 
     private void startAfterSearch(@Nullable Found found, long generation) {
         Start known = view.knownStart();
+        // A result is used only if it covers the earliest subscriber, and the broker has lost nothing since the search.
         if (found != null
                 && found.entries() != null
                 && found.from() <= view.earliest
@@ -208,6 +219,7 @@ final class QueuePuller {
             findStart();
         } else {
             begin(known);
+            // Messages may have been stored since that start was found, so the reader goes on to the end.
             isChecking = true;
             pull();
         }
@@ -239,6 +251,8 @@ final class QueuePuller {
     void begin(Start start) {
         boolean isFirst = window.start() == null;
         window.startAt(start);
+        // The announced messages are of the lost log. The reader would poll for them, and subscribers would wait.
+        // (SharedQueueReaderTest#stopsWaitingForAnAnnouncedMessageThatTheBrokerHasLost)
         if (view.isLost(progress.latest())) {
             forgetAnnounced();
         }
@@ -278,7 +292,7 @@ final class QueuePuller {
         }
     }
 
-    /** Takes turns with other readers: the pulls of a whole fleet would be overdue, and be repeated without end. */
+    /** Pulls the next entries. A backlog that is too long for the window is left to the subscribers' own fetches. */
     private void pull() {
         takeCheck();
         long sought = lacksWanted() ? wanted : -1;
@@ -296,6 +310,11 @@ final class QueuePuller {
         }
     }
 
+    /**
+     * Queues a pull behind the pulls of other readers. If a whole fleet pulled at once, the pulls would time out, and
+     * be repeated without end. See {@code SharedQueueReaderTest#waitsWithItsPullWhileTheBrokerIsBusyWithOthers}. The
+     * backlogs of resumed subscribers have their own queue, so that they do not delay new messages.
+     */
     private CompletionStage<PullResponse> inTurn(Supplier<CompletionStage<PullResponse>> pull) {
         boolean isResume = window.isCatchingUp() && view.queue.hasResumedSubscriber();
         return (isResume ? broker.backlogReads() : broker.queuePulls()).run(() -> {
@@ -307,7 +326,12 @@ final class QueuePuller {
         });
     }
 
-    /** A pull can be faster than the feed, which may have earlier messages of the same publishers for other queues. */
+    /**
+     * A client publishes 1 to queue A and 2 to queue B, at another gateway. Our pull of B finds 2 before the feed has
+     * shown 1. A session with both queues knows of nothing in A, and would send 2 first [MQTT-4.6.0-5]. So the entries
+     * wait until the feed has passed them.
+     * See {@code SharedQueueReaderTest#pulledEntriesWaitUntilTheFeedHasPassedThem_MQTT_4_6_0_5}.
+     */
     private CompletionStage<PullResponse> afterEarlierMessages(PullResponse response) {
         List<MessageExt> entries = response.messages();
         if (entries.isEmpty()) {
@@ -344,7 +368,10 @@ final class QueuePuller {
         });
     }
 
-    /** @param then is not called if the offsets have changed their meaning meanwhile */
+    /**
+     * Decodes the answer to a pull. If the broker has lost messages meanwhile, the entries belong to other offsets.
+     * They are then dropped, and the reader finds its start again without calling {@code then}.
+     */
     void decode(CompletionStage<PullResponse> pull, long offset, int max, Consumer<ReadResult> then) {
         long generation = Objects.requireNonNull(window.start()).offsetGeneration();
         pull.thenCompose(response -> reader.decode(response, generation, offset, max, window::announced))
@@ -428,7 +455,8 @@ final class QueuePuller {
         if (isAtEnd) {
             window.markCaughtUp();
         }
-        // Only now: until the window has a message, its announcement must hold back the other queues of a session.
+        // Only after the append: until the window has a message, its announcement must hold back the other queues of a
+        // session.
         long waited = progress.advanceTo(
                 messages.get(messages.size() - 1).commitLogOffset(),
                 context.host().nanos());
@@ -440,6 +468,11 @@ final class QueuePuller {
         view.keepMessages();
     }
 
+    /**
+     * A pull has found messages that were not announced here. The other queues that these messages name may not know of
+     * them either, and would deliver them late or only after a sweep. So their readers are told.
+     * See {@code SharedQueueReaderTest#tellsOtherQueuesOfAMessageThatWasNotAnnounced}.
+     */
     private void tellOtherQueues(ReadResult result) {
         long announced = progress.latestAnnounced();
         List<StoredMessage> entries = result.messages();
@@ -454,7 +487,11 @@ final class QueuePuller {
                         view.name());
     }
 
-    /** The announcement may be that of a later message, and a session must pass this one in all its queues at once. */
+    /**
+     * An entry before the latest announcement need not have been announced itself. For QoS 2 that doubt is enough to
+     * tell the other queues, because a session must pass such a message in all its queues at once.
+     * See {@code SharedQueueReaderTest#tellsOtherQueuesOfAMessageOfQos2AlthoughALaterOneIsAnnounced}.
+     */
     private static boolean hasQos2(StoredMessage entry) {
         return entry.isDeliverable() && entry.message().qos() == Qos.EXACTLY_ONCE;
     }
@@ -480,6 +517,8 @@ final class QueuePuller {
     private void onEnd(boolean awaitsIndex) {
         isChecking = false;
         markCaughtUp();
+        // The broker's index stands still, or has dropped the entry. The announcement holds back the subscribers' other
+        // queues, so it is given up. The sweeps find the message if it appears later.
         if (awaitsIndex && ++emptyPulls > MAX_EMPTY_PULLS) {
             context.meters().arrivalsNotFound.increment();
             LOG.warn(
@@ -495,7 +534,14 @@ final class QueuePuller {
         endTurn(awaitsIndex);
     }
 
-    /** Pulls what is wanted: at once, or after a pause that another turn can end. */
+    /**
+     * Ends the turn, or goes on at once if a check is due or subscribers wait for a wanted message. Otherwise a wanted
+     * message is pulled after a pause, which a new turn can end.
+     *
+     * @param awaitsIndex whether the last pull has missed a wanted message. The broker confirms a send before it
+     *     indexes the message, so the reader polls, with growing pauses.
+     *     See {@code SharedQueueReaderTest#pullsUntilAnAnnouncedMessageIsIndexed}.
+     */
     void endTurn(boolean awaitsIndex) {
         boolean polls = awaitsIndex && view.isAwaited();
         if (isCheckDue || (lacksWanted() && !polls && view.isAwaited())) {

@@ -154,6 +154,12 @@ final class QueueView implements SharedQueue {
         longestBacklog.set(MOST_PER_PULL);
     }
 
+    /**
+     * A slow subscriber asks with an offset of the old log, in which the new log may have another message. So the
+     * request fails if the offsets have changed before or during it. The reader then starts again, which makes the
+     * subscriber look up its offset.
+     * See {@code SharedQueueReaderTest#rejectsAnOldOffsetOfASlowConsumerAfterADiskChange}.
+     */
     private <T> CompletionStage<T> inOneGeneration(Supplier<CompletionStage<T>> request) {
         Start start = window.start();
         long generation = reader.offsetGeneration();
@@ -183,7 +189,11 @@ final class QueueView implements SharedQueue {
         context.quietWindows().keep(window, context.holdMillis());
     }
 
-    /** Messages that stay in memory make the pauses of the garbage collector longer. */
+    /**
+     * Clears the window when its only subscriber has passed all messages, because messages that stay in memory make the
+     * pauses of the garbage collector longer. A second subscriber may still need them.
+     * See {@code SharedQueueReaderTest#aWindowKeepsItsMessagesUntilItsOnlySubscriberHasPassedAllOfThem}.
+     */
     @Override
     public void reached(long offset) {
         if (queue.hasOneSubscriber()) {
@@ -205,7 +215,10 @@ final class QueueView implements SharedQueue {
                 || window.messages().early().size() >= MOST_PER_PULL;
     }
 
-    /** The reader and its subscribers must not wait for such a message. */
+    /**
+     * Whether a position is of a log that the broker has lost. The reader and its subscribers must not wait for its
+     * message.
+     */
     boolean isLost(long position) {
         return reader.queue().broker().isOfEarlierGeneration(position);
     }

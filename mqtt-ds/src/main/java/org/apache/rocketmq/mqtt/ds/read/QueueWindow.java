@@ -21,9 +21,9 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest messages of a light queue at a broker, and behind them those that were announced and not read yet. The
- * {@link SharedQueueReader} changes the former, {@link #announce} the latter. Any thread reads; writing is guarded by
- * this.
+ * The latest messages of a light queue at a broker, followed by the messages that were announced and not read yet. An
+ * announced message is <i>early</i> if subscribers can get it from memory. The {@link SharedQueueReader} appends what
+ * it reads, and any thread calls {@link #announce}. Any thread reads; writing is guarded by this.
  */
 final class QueueWindow {
 
@@ -51,7 +51,10 @@ final class QueueWindow {
     /** The log position after the last message that was read. */
     private long readTo;
 
-    /** See {@link SharedQueue#unreadFrom}. Written after the messages. */
+    /**
+     * See {@link SharedQueue#unreadFrom}. Written after the messages: a session that sees nothing unread must also see
+     * the message that was just read, or it would send a later message from another queue first.
+     */
     private volatile long unreadFrom;
 
     private volatile long latestAtMostOnce = -1;
@@ -59,7 +62,7 @@ final class QueueWindow {
     private volatile long unconfirmedTo = -1;
     /** The log positions of their entries, in ascending order. */
     private long[] unconfirmed = {};
-    /** {@link #unconfirmedTo} at the last tick. The next one releases their contents. */
+    /** {@link #unconfirmedTo} at the last tick. The next tick releases the contents of the messages up to there. */
     private long agedTo = -1;
 
     private @Nullable Passed passed;
@@ -125,6 +128,10 @@ final class QueueWindow {
         return catchingUp;
     }
 
+    /**
+     * A session sends no message behind {@link #unreadFrom} from its other queues. That holds while this queue may have
+     * an earlier message that the session cannot get yet: in its backlog, or announced without content [MQTT-4.6.0-5].
+     */
     private void updateUnread() {
         unreadFrom = catchingUp || unread.hasUnavailable() ? readTo : Long.MAX_VALUE;
     }
@@ -146,7 +153,9 @@ final class QueueWindow {
     OptionalLong find(long position) {
         MessageWindow now = messages;
         long offset = now.firstFrom(position);
-        // The field is read last: messages leave the window after it has changed.
+        // If the first message of the window is the match, an earlier match may have left the window.
+        // (QueueWindowTest#knowsWhereRemovedMessagesEnd) completeFrom is read after the messages, and written before
+        // they leave, so it is never older than they are.
         return offset > now.first() || position >= completeFrom ? OptionalLong.of(offset) : OptionalLong.empty();
     }
 
@@ -205,13 +214,20 @@ final class QueueWindow {
 
     /** Begins a new generation of the window, unless this is the first start. */
     synchronized void startAt(Start next) {
+        // The reader starts again because the broker has lost messages or the queue. (If only a boundary has changed
+        // the offsets, nothing is lost.) The announced messages may be gone, so subscribers must not wait for them.
+        // (QueueWindowTest#aStartInANewLogForgetsTheAnnouncedMessages) Or the broker still has them. So the session's
+        // other queues wait until this queue is read to its end, or they would overtake these messages [MQTT-4.6.0-5].
+        // (QueueWindowTest#aStartInANewLogHoldsOtherQueuesBackUntilTheEndIsRead_MQTT_4_6_0_5)
         if (start != null
                 && (start.logGeneration() != next.logGeneration() || start.hasBoundary() == next.hasBoundary())) {
-            unread.clear(); // the broker may have lost them
-            catchingUp = true; // or it has them, and other queues must not overtake them [MQTT-4.6.0-5]
+            unread.clear();
+            catchingUp = true;
         }
         completeFrom = next.position();
-        // A cursor from before the first start is at offset 0, which is far from those with a boundary.
+        // A new generation makes subscribers look up their offsets again. The first start needs that only behind a
+        // boundary: a subscriber that came before the start is at offset 0, far from the offsets there.
+        // (QueueWindowTest#theFirstStartIsANewGenerationOnlyBehindABoundary)
         replace(MessageWindow.emptyAt(
                 next.offset(), start == null && !next.hasBoundary() ? 0 : messages.generation() + 1));
         start = next; // last, so that a thread that reads the start first never finds an older window
@@ -239,7 +255,11 @@ final class QueueWindow {
         replace(next);
     }
 
-    /** Shrinks step by step, because a subscriber may still be reading a backlog. */
+    /**
+     * Drops old messages, at most two for each new message, and none while the reader catches up. The messages of a
+     * backlog are all old, and a subscriber may be about to take them.
+     * See {@code QueueWindowTest#queueThatNeverPausesKeepsOnlyItsLastMinute}.
+     */
     private MessageWindow withoutOld(List<StoredMessage> added) {
         long oldestMillis = added.get(0).storedAtMillis() - MAX_AGE_MILLIS;
         long first = messages.first();
@@ -260,8 +280,12 @@ final class QueueWindow {
         return unconfirmedTo;
     }
 
-    /** The early messages up to a log position stay early for long, so they lose their contents after a tick. */
+    /**
+     * The feed has shown the entry of an early message, and the reader confirms it later. Such messages stay early for
+     * long, so they lose their contents after a tick.
+     */
     synchronized void leaveUnconfirmed(long position) {
+        // If all earlier unconfirmed entries have been read, the list begins again.
         unconfirmed = unconfirmedTo < readTo ? new long[1] : Arrays.copyOf(unconfirmed, unconfirmed.length + 1);
         unconfirmed[unconfirmed.length - 1] = position;
         unconfirmedTo = position;
@@ -297,7 +321,10 @@ final class QueueWindow {
         return positions.size();
     }
 
-    /** Continues at a later entry. Subscribers have to fetch those before it, which may have any QoS. */
+    /**
+     * Continues at a later entry. Subscribers have to fetch the entries before it. These were not read, so any may be
+     * of QoS 0.
+     */
     synchronized void leaveOutBefore(StoredMessage entry) {
         completeFrom = entry.commitLogOffset();
         latestAtMostOnce = Math.max(latestAtMostOnce, entry.commitLogOffset() - 1);
@@ -308,7 +335,11 @@ final class QueueWindow {
         skipTo(end());
     }
 
-    /** Does nothing if the window has got further entries. */
+    /**
+     * The only subscriber has passed all messages up to an end. Does nothing if the reader has appended entries
+     * meanwhile, which the subscriber would have to fetch again.
+     * See {@code SharedQueueReaderTest#aWindowKeepsItsMessagesUntilItsOnlySubscriberHasPassedAllOfThem}.
+     */
     synchronized void clearAt(long end) {
         if (end == end()) {
             clear();
@@ -322,7 +353,7 @@ final class QueueWindow {
         return isNew;
     }
 
-    /** Counts a tick of the {@link QuietWindows}. */
+    /** Counts a tick of the {@link QuietWindows}, and returns whether the window was cleared. */
     synchronized boolean clearIfDue() {
         if (agedTo >= readTo) {
             unread.release(agedTo);

@@ -39,7 +39,11 @@ final class SharedQueueReader {
         this.host = context.host();
     }
 
-    /** The queue has a message at a log position, which may not be announced yet. */
+    /**
+     * The queue has a message at a log position, which may not be announced yet. If the feed has shown the entry and
+     * has left it unconfirmed, subscribers know of it, and a pull would be wasted.
+     * See {@code ReaderWithBucketTest#anUnconfirmedEntryThatAnotherReaderFindsIsNotPulled}.
+     */
     void expect(long position) {
         if (!window.isUnconfirmed(position)) {
             read(position);
@@ -60,9 +64,15 @@ final class SharedQueueReader {
      * @param feed null if the message is not in this gateway's feed
      */
     boolean onArrival(long announced, @Nullable Content content, @Nullable Feed feed) {
+        // The position is of a log that a failover has replaced, so its message may never appear. Subscribers would
+        // wait for it, and hold back their other queues. So the reader only looks for it.
+        // (SharedQueueReaderTest#aNoticeFromTheFormerLogIsNotAwaited)
         long position = view.isLost(announced) ? ArrivalListener.UNKNOWN : announced;
-        if (position < view.earliest) { // the reader may start behind the message
-            view.queue.checks.add(1, host.nanos()); // the broker may not have indexed it yet
+        // The position is unknown, or before the reader's start. So the reader reads to the end of the queue.
+        // (SharedQueueReaderTest#readsAllMessagesOfABrokerWithANewDisk) The broker may not have indexed the message
+        // yet, so a sweep looks once more.
+        if (position < view.earliest) {
+            view.queue.checks.add(1, host.nanos());
             check();
         } else if (progress.arrived(position, true, host.nanos())) {
             if (window.announce(position, content)) {
@@ -72,7 +82,9 @@ final class SharedQueueReader {
             }
             owner.execute(feed == null ? () -> puller.pullSoon(position) : () -> expectFrom(feed, position));
         }
-        return !isClosed(); // read last: SubscribedQueue.remove closes the reader before it asks for the latest arrival
+        // Read last. SubscribedQueue.remove closes the reader, and then asks for the latest arrival. So either it sees
+        // this arrival, or our caller sees the close and keeps the arrival for the next subscriber.
+        return !isClosed();
     }
 
     private void expectFrom(Feed feed, long position) {
@@ -89,14 +101,21 @@ final class SharedQueueReader {
         feed.await(position, passed -> owner.execute(() -> onPassed(feed, passed)));
     }
 
+    /**
+     * The feed has passed an announced position, or is late. If it has not brought the message, the reader pulls it.
+     */
     private void onPassed(Feed feed, long position) {
         awaitsFeed = false;
+        // No pull for a message that a failover has lost, or that the puller has given up and removed from the
+        // progress. The puller would poll for it in vain. An unconfirmed message is pulled only if subscribers wait.
         if (!view.isLost(position)
                 && position <= progress.latest()
                 && (position > window.unconfirmedTo() || view.isAwaited())) {
             puller.pullSoon(position);
         }
         long latest = progress.latest();
+        // Messages that were announced during the wait have no wait of their own. If the feed lacked them too, they
+        // would never be read. (SharedQueueReaderTest#pullsASecondMessageThatWasAnnouncedWhileItWaitedForTheFeed)
         if (latest > Math.max(position, puller.plannedTo()) && !awaitsFeed && !isClosed()) {
             await(feed, latest);
         }
@@ -104,6 +123,8 @@ final class SharedQueueReader {
 
     /** The feed has an entry, and {@link #onFed} follows. False if the reader is closed. */
     boolean expect(FeedEntry entry) {
+        // The entry holds back the subscribers' other queues until it is in the window. That is not needed if they can
+        // get the message from memory already.
         if (entry.position() >= view.earliest
                 && progress.arrived(entry.position(), true, host.nanos())
                 && !window.hasEarly(entry.lastOwn())) {
@@ -116,11 +137,15 @@ final class SharedQueueReader {
     /** @param entries all that one pull of the feed has for this queue */
     void onFed(List<FeedEntry> entries, long offsetGeneration) {
         long last = entries.get(entries.size() - 1).position();
+        // The entries are before the reader's start. But they may have opened this reader, which must then find its
+        // start.
         if (last < view.earliest) {
             check();
             return;
         }
         owner.execute(() -> {
+            // During a turn, the end of the window is about to move, so the entries cannot be appended. That turn pulls
+            // them.
             if (last > progress.readTo() && puller.beginTurn()) {
                 puller.onStepDone(() -> fed.take(entries, offsetGeneration), null);
             } else {
@@ -129,7 +154,11 @@ final class SharedQueueReader {
         });
     }
 
-    /** Reads messages that were not announced, or those of a new log. A pull that was sent before is followed by another. */
+    /**
+     * Reads messages that were not announced, or the messages of a new log. A pull that is under way may have been
+     * answered before the message was indexed, so another pull follows it.
+     * See {@code SharedQueueReaderTest#aCheckDuringAnotherIsNotLost}.
+     */
     void check() {
         progress.onWork();
         owner.execute(puller::check);
@@ -188,9 +217,14 @@ final class SharedQueueReader {
         return window.isClosed();
     }
 
-    /** Like {@link #close}. Returns false if the reader had work within so many sweeps, which another must then repeat. */
+    /**
+     * Like {@link #close}. Returns false if the reader had work within so many sweeps, which the next reader must
+     * repeat.
+     */
     boolean closeAfter(int sweeps) {
-        close(); // first: a thread that brings work later sees this
+        // Close first, and count afterwards. A thread that brings work notes it first, and looks for the close
+        // afterwards. So at least one of the two sees the other.
+        close();
         return progress.idleSweeps() >= sweeps;
     }
 

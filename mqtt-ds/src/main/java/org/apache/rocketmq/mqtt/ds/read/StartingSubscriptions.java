@@ -14,9 +14,14 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a subscription start with a message that this gateway stores while it asks the brokers for the ends of their logs.
- * Such a message was published about when the SUBSCRIBE arrived, often just after it, and may reach the broker before the
- * question. Keeps one entry for each queue with such a subscription. Thread-safe.
+ * Lets a subscription start with a message that this gateway stores while it asks the brokers for the ends of their
+ * logs.
+ *
+ * <p>One client subscribes, and another client publishes just afterwards. The message can reach the broker before the
+ * question does. The reported end is then behind the message, and the subscription would skip it. So the start moves
+ * back to that message. See {@code StartingSubscriptionsTest#startsWithTheFirstMessageThatIsStoredMeanwhile}.
+ *
+ * <p>Keeps one entry for each queue with such a subscription. Thread-safe.
  */
 final class StartingSubscriptions {
 
@@ -75,6 +80,9 @@ final class StartingSubscriptions {
                     if (first == null) {
                         return ends;
                     }
+                    // A position before the known end is that of an old message, which a search has found for a repeat.
+                    // The start must not move back so far.
+                    // (StartingSubscriptionsTest#ignoresOtherQueuesAndMessagesOutsideTheWait)
                     boolean isMissed = known.marks().containsKey(first.broker)
                             && first.position >= known.at(first.broker)
                             && first.position < ends.at(first.broker);
@@ -82,7 +90,11 @@ final class StartingSubscriptions {
                 });
     }
 
-    /** The broker may answer the question before a send that it has stored earlier. */
+    /**
+     * A broker can store a send, answer the question, and only then answer the send. Until that answer, the message's
+     * position is not known, so the start point waits.
+     * See {@code StartingSubscriptionsTest#waitsForASendThatIsAnsweredAfterTheQuestion}.
+     */
     private CompletionStage<?> answerOf(@Nullable CompletionStage<?> send, NextMessage next) {
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
         if (send == null || next.stored != null) {
@@ -93,7 +105,11 @@ final class StartingSubscriptions {
         return answered;
     }
 
-    /** A failed broker must not stop subscriptions. They start at the reported ends then, before any later message. */
+    /**
+     * Ends the wait if a broker has failed, because its send may take until the deadline. The subscription then starts
+     * at the reported ends, which are before any later message.
+     * See {@code StartingSubscriptionsTest#waitsForASlowSendUntilABrokerFails}.
+     */
     private void watch(CompletableFuture<Boolean> answered) {
         if (!answered.isDone()) {
             after.accept(CHECK_MILLIS, () -> {

@@ -41,13 +41,13 @@ final class SubscribedQueue {
     /** The brokers that are being asked whether a resumed subscriber has missed messages. Changed under this. */
     private volatile List<Search> searches = List.of();
 
-    /** The start of the next reader at one broker. A search or the close of an idle reader sets it. */
+    /** Where the next reader at one broker starts without a search. A search or the close of an idle reader sets it. */
     private volatile @Nullable Rest rest;
 
-    /** The brokers whose master has answered such a question. Changed under this. */
+    /** The brokers whose master has answered such a search since the last subscriber came. Changed under this. */
     private List<Broker> searchedAt = List.of();
 
-    /** Whether a search has trusted the end at any broker since the offsets were renewed. */
+    /** Whether a search has trusted the end of the queue without reading an entry: see {@link #renewOffsets}. */
     private volatile boolean lacksProof;
 
     private boolean closed; // guarded by this
@@ -56,7 +56,9 @@ final class SubscribedQueue {
 
     /** The latest send of this gateway to the queue: see {@link StartingSubscriptions}. */
     volatile @Nullable CompletionStage<?> lastSend;
-    /** The broker of this gateway's last message. Subscribers have read its first one there, and so all before it. */
+    /**
+     * The broker of the last message that this gateway has stored and announced to this queue; null before the first.
+     */
     volatile @Nullable String announcedAt;
 
     @FunctionalInterface
@@ -92,6 +94,10 @@ final class SubscribedQueue {
             searchedAt = List.of();
             for (SharedQueueReader reader : readers.values()) {
                 QueueWindow window = reader.window;
+                // The reader has signalled its messages before this subscriber came. Without a signal now, the
+                // subscriber would get them only with the next message.
+                // (SubscribedQueueTest#aSubscriberThatComesAfterTheMessagesWereReadLearnsOfThem) A reader that has not
+                // started signals it later, in signalOlder().
                 if (window.start() != null && !window.hasNothingFrom(subscriber.from.at(reader.view.broker()))) {
                     subscriber.signal(reader.view);
                 }
@@ -101,8 +107,12 @@ final class SubscribedQueue {
     }
 
     /**
-     * Removes a subscriber. The last one closes the queue; {@code arrivals} then gets the latest ones, for a subscriber
-     * that has its start point already. Returns whether the queue is closed now.
+     * Removes a subscriber, and returns whether that has closed the queue.
+     *
+     * <p>A new subscriber gets its start point, a message arrives, the last old subscriber leaves, and only then the
+     * new subscriber joins. The closed reader has taken the arrival, and no second notice will come. So
+     * {@code arrivals} keeps it for the next subscriber.
+     * See {@code SubscribedQueueTest#theNextSubscriberLearnsOfArrivalsThatAClosedQueueReceived}.
      */
     synchronized boolean remove(Subscriber subscriber, RecentArrivals arrivals) {
         boolean wasThere = subscribers.contains(subscriber);
@@ -120,7 +130,10 @@ final class SubscribedQueue {
         return true;
     }
 
-    /** Closes idle readers, in each sweep. Those of several subscribers cost each of them little, and stay. */
+    /**
+     * Closes idle readers, in each sweep. A reader with several subscribers costs little for each subscriber, and
+     * stays.
+     */
     void closeIdleReaders(RecentArrivals arrivals) {
         readers.forEach((broker, reader) -> {
             long position = reader.countSweep(IDLE_SWEEPS);
@@ -138,9 +151,11 @@ final class SubscribedQueue {
         }
         boolean isIdle;
         synchronized (this) {
+            // This task has waited for the subscriber's loop, and subscribers may have come or left meanwhile.
             if (subscribers.size() != 1 || !subscribers.contains(only)) {
                 return;
             }
+            // The next reader starts behind the messages that the subscriber has passed.
             if (position > only.from.at(broker.name())) {
                 only.from = only.from.with(broker.name(), position);
             }
@@ -153,17 +168,27 @@ final class SubscribedQueue {
                     ? new Rest(broker, next, reader.view.reader.queue().knownEntry())
                     : null;
             arrivals.add(name, broker, reader.latestArrival());
-            if (!isIdle) { // so that nothing is offered until the next reader is open
+            // With a check due, isReadToEnd() is false. Otherwise offerFirst() could hand over a later message before
+            // the next reader is open.
+            if (!isIdle) {
                 checks.add(1, broker.host().nanos());
             }
         }
-        if (!isIdle) { // its work was a new message, or a check
+        // A message or a check has reached the reader after the sweep found it idle. The closed reader will never read
+        // it, so the next reader gets that work.
+        // (SharedQueueReaderTest#anIdleReaderIsClosedAndTheNextContinuesBehindIt)
+        if (!isIdle) {
             long latest = reader.latestArrival();
             onArrival(broker, latest >= position ? latest : ArrivalListener.UNKNOWN, null, null);
         }
     }
 
-    /** Drops the offset that has no reader, and plans to ask for the others, so that the broker keeps them valid. An offset without a proof gets one. */
+    /**
+     * Runs once a day. The embedded broker counts from 0 again in an empty queue that was not used for a week. So this
+     * forgets the offset that has no reader, and plans a check, whose request keeps the offsets of the readers valid.
+     * The check also reads an entry where a search has only trusted the end of the queue.
+     * See {@code SharedQueueReaderTest#anOffsetThatNoEntryHasProvedGetsACheckWithTheRenewal}.
+     */
     void renewOffsets(long nowNanos) {
         rest = null;
         if (!readers.isEmpty() || lacksProof) {
@@ -191,32 +216,49 @@ final class SubscribedQueue {
     /** False if no subscriber needs the message, so that nothing reads it. See {@link SharedQueueReader#onArrival}. */
     boolean onArrival(Broker broker, long position, @Nullable Content content, @Nullable Feed feed) {
         SharedQueueReader reader = readers.get(broker);
+        // When a session moves here, other gateways repeat their recent notices for its queues. Most are for messages
+        // that the session has passed, and must cost no reader and no search.
+        // (SubscribedQueueTest#aReaderDoesNotWaitForAMessageBeforeItsStart)
         if ((reader == null || position < reader.view.earliest) && isBeforeAllSubscribers(broker, position)) {
-            return false; // senders repeat their last notices for a session that has moved
+            return false;
         }
         reader = reader == null ? openReader(broker, position) : reader;
         return reader != null && reader.onArrival(position, content, feed);
     }
 
+    /** False for a position that is unknown or of an earlier log generation: the message may be anywhere in the log. */
     private boolean isBeforeAllSubscribers(Broker broker, long position) {
         return position != ArrivalListener.UNKNOWN
                 && !broker.isOfEarlierGeneration(position)
                 && position < earliestStart(broker, position);
     }
 
-    /** False if the subscribers get the message only from its entry. */
+    /**
+     * Returns false if the subscribers get the message only from its entry. The queue may have messages of other
+     * gateways that were never announced here, and an offer would overtake them. Subscribers read the first message
+     * that this gateway announces at a broker, and so find all messages before it. Offers begin only after that.
+     * See {@code SubscribedQueueTest#offersBeginOnlyAfterAnOwnMessageAtTheSameBroker_MQTT_4_6_0_5}.
+     */
     boolean offer(Offer offer) {
         return offer.broker().equals(announcedAt) && handOver(offer);
     }
 
-    /** See {@link SubscribedQueues#offerFirst}. */
+    /**
+     * Offers a stored message although the queue has no reader. That keeps the order only if the queue has no earlier
+     * message for the subscriber.
+     * See {@code SubscribedQueueTest#aStoredMessageIsNotOfferedWhileTheSubscriberMayHaveMissedOthers_MQTT_4_6_0_5}. See
+     * {@link SubscribedQueues#offerFirst}.
+     */
     void offerFirst(Broker broker, Offer offer) {
         if (isReadToEnd(broker) && !isBeforeAllSubscribers(broker, offer.storedAt())) {
             boolean unused = handOver(offer);
         }
     }
 
-    /** Whether the queue needs no reader at a broker, because it has nothing for its subscribers. */
+    /**
+     * Whether the queue is known to have nothing for its subscribers at a broker. A resumed subscriber may have missed
+     * messages, until a search at the master or an earlier reader has shown the end.
+     */
     private synchronized boolean isReadToEnd(Broker broker) {
         return searchAt(broker.name()) == null // first: a search that finds messages opens the reader before it ends
                 && !readers.containsKey(broker)
@@ -224,6 +266,10 @@ final class SubscribedQueue {
                 && (searchedAt.contains(broker) || restAt(broker) != null || !hasResumedSubscriber());
     }
 
+    /**
+     * Only a single subscriber gets offers. Several subscribers get the message from the window, when it is stored.
+     * See {@code SubscribedQueueTest#aQueueWithSeveralSubscribersLeavesNoneWaitingForADeferredWrite}.
+     */
     private boolean handOver(Offer offer) {
         Iterator<Subscriber> all = subscribers.iterator();
         Offer.Taker only = all.hasNext() ? Offer.Taker.of(all.next().listener) : null;
@@ -250,6 +296,7 @@ final class SubscribedQueue {
         if (reader != null) {
             reader.expect(position);
             signalChange();
+            // closeIdle() or remove() has closed the reader meanwhile, so its successor needs the position.
             if (reader.isClosed()) {
                 expect(broker, position);
             }
@@ -258,7 +305,10 @@ final class SubscribedQueue {
 
     /** See {@link LightQueues.Interest#expectsMessages}. */
     boolean expectsMessages(Subscriber subscriber, String broker) {
-        if (searchAt(broker) != null) { // read first: a search that finds messages opens the reader before it ends
+        // A running search may find missed messages, which the session's other queues must not overtake.
+        // (SharedQueueReaderTest#aRunningSearchHoldsBackTheOtherQueuesOfASession_MQTT_4_6_0_5) It opens its reader
+        // before it ends. So the search is read first: in the other order, we could see neither.
+        if (searchAt(broker) != null) {
             return true;
         }
         Map<Broker, SharedQueueReader> now = readers;
@@ -297,7 +347,10 @@ final class SubscribedQueue {
         return search == null ? null : search.reader;
     }
 
-    /** Runs a task now, or when the running search at a broker has ended in any way. */
+    /**
+     * Runs a task now, or when the running search at a broker has ended in any way. A new reader thus uses the result
+     * of that search, and does not search again. See {@code SharedQueueReaderTest#readsWhatAReturningSubscriberMissed}.
+     */
     void afterSearchAt(Broker broker, QueueReader reader, SearchListener task) {
         Search search = searchAt(broker.name());
         if (search == null) {
@@ -319,6 +372,7 @@ final class SubscribedQueue {
 
     private synchronized void endSearch(Search search, Broker broker) {
         searches = Ordered.without(searches, search);
+        // Without the master, a slave has answered, which may lack the last messages.
         if (broker.answers() && !searchedAt.contains(broker)) {
             searchedAt = Ordered.with(searchedAt, broker);
         }
@@ -337,6 +391,8 @@ final class SubscribedQueue {
         CompletionStage<Long> keptFrom = running == null
                 ? reader.endOffset()
                 : running.thenApply(found -> found.entries() == null ? found.end() : found.offset());
+        // If the queue has no entry from the offset on, or the search has just read that entry, nothing has expired.
+        // (SharedQueueReaderTest#aReturningSubscriberOfAnUnchangedQueueNeedsNoRequestForExpiredEntries)
         return keptFrom.thenCompose(
                 kept -> kept > offset ? reader.expiredFrom(offset) : CompletableFuture.completedStage(0L));
     }
@@ -352,14 +408,21 @@ final class SubscribedQueue {
         });
     }
 
-    /** Whether the end of the queue shows that it has no entry for any subscriber. */
+    /**
+     * Whether the end of the queue shows that it has no entry for any subscriber. Behind a boundary, even an empty
+     * queue has a high offset.
+     */
     boolean isEmptyAt(long end, LightQueue queue) {
         return end == 0
                 || (end == queue.lowestOffsetFrom(Long.MAX_VALUE)
                         && end == queue.lowestOffsetFrom(earliestStart(queue.broker(), ArrivalListener.UNKNOWN)));
     }
 
-    /** Also if the last message is unconfirmed: an unannounced one may be before it. */
+    /**
+     * Reads the queue up to its last message. {@link #expect} alone would not read a message that the feed has shown
+     * and left unconfirmed, but an unannounced message may lie before that message.
+     * See {@code ReaderWithBucketTest#aSearchForUnannouncedMessagesFindsOneBeforeAnUnconfirmedEntry_MQTT_4_6_0_5}.
+     */
     private void readTo(Broker broker, long position) {
         SharedQueueReader reader = readers.get(broker);
         if (reader != null) {
@@ -374,6 +437,7 @@ final class SubscribedQueue {
         if (reader != null) {
             signalChange();
             reader.check();
+            // closeIdle() or remove() has closed the reader meanwhile, so its successor repeats the check.
             if (reader.isClosed()) {
                 check(broker);
             }
@@ -382,14 +446,16 @@ final class SubscribedQueue {
 
     /**
      * Reads what a resumed subscriber missed. Most queues of a returning fleet have no such messages, and then get no
-     * reader. An existing reader gets them when they are announced.
+     * reader. A reader that exists has followed the queue all along, so it needs no search.
+     * See {@code SharedQueueReaderTest#aReturningSubscriberThatMissedNothingGetsNoReader}.
      */
     void readMissed(Broker broker, QueueReader reader, @Nullable KnownEntry known, EarlyEnds.Question early) {
         if (!broker.isKnown() || readers.containsKey(broker)) {
             return;
         }
         if (subscribers.size() > 1) {
-            check(broker); // they share the reader, so that only the first of them starts a search
+            // Several subscribers share a reader, so that not each subscriber starts its own search.
+            check(broker);
             return;
         }
         long generation = reader.offsetGeneration();
@@ -400,8 +466,15 @@ final class SubscribedQueue {
         CompletionStage<Found> unused = early.thenSearch(
                         shownEnd -> reader.locateWithEntries(position, known, false, shownEnd))
                 .whenComplete((found, fault) -> {
+                    // If the broker has lost part of its log during the search, the offset belongs to the old log.
+                    // (SharedQueueReaderTest#aSearchInTheFormerLogIsRepeated)
                     boolean isValid = fault == null && reader.offsetGeneration() == generation;
-                    // A slave may lack entries behind its end.
+                    // The offset is kept for the next reader, so that it can take an entry of the feed without a
+                    // search.
+                    // (SharedQueueReaderTest#aReturningSubscriberThatMissedNothingGetsItsNextMessageFromTheFeed) An end
+                    // that a slave has told is not kept: the master may have later entries, which are not announced
+                    // again. (SharedQueueReaderTest#theEndThatASlaveHasToldIsNotKeptForTheNextReader) An empty queue
+                    // needs no offset.
                     if (isValid
                             && (!found.isAtEnd() || (!isEmptyAt(found.offset(), reader.queue()) && broker.answers()))) {
                         long own = reader.queue().ownEntriesBefore(found.offset());
@@ -460,7 +533,11 @@ final class SubscribedQueue {
         return earliest;
     }
 
-    /** If the broker became known after the start point: a resumed subscriber needs all messages, others new ones. */
+    /**
+     * A subscriber has no position at a broker that became known after its start point. A resumed subscriber then needs
+     * all messages there, because they were stored during its absence. A new subscriber needs only new messages.
+     * See {@code SubscribedQueueTest#aResumedSubscriberReadsAllMessagesOfANewBroker}.
+     */
     private static long startOf(Subscriber subscriber, Broker broker, long arrival) {
         Long start = subscriber.from.marks().get(broker.name());
         if (start != null || subscriber.isResumed) {
@@ -500,7 +577,11 @@ final class SubscribedQueue {
         subscribers.forEach(subscriber -> subscriber.executor.execute(subscriber.listener::onNothingNew));
     }
 
-    /** Signals subscribers that need messages from before the reader's start: they came while it was looked up. */
+    /**
+     * A subscriber has joined while the reader searched for its start, and needs messages from before that start. The
+     * reader will never read these messages, so the subscriber is signalled and fetches them itself.
+     * See {@code SubscribedQueueTest#aSubscriberThatComesWhileTheReaderStartsLearnsOfOlderMessages}.
+     */
     void signalOlder(QueueView view, long start) {
         for (Subscriber subscriber : subscribers) {
             if (subscriber.from.at(view.broker()) < start) {
@@ -511,7 +592,8 @@ final class SubscribedQueue {
 
     /**
      * Where subscribers start that have no position at the broker. A new subscriber skips what the broker had when this
-     * node first saw it; a resumed one does not, and then all such subscribers of the queue start at 0.
+     * gateway first saw it. If a resumed subscriber has no position there, all subscribers without a position start at
+     * 0. See {@code SubscribedQueueTest#aNewSubscriberSkipsWhatANewBrokerAlreadyHad}.
      */
     long defaultStart(Broker broker, long start) {
         if (subscribers.stream().anyMatch(each -> each.isResumed && each.from.at(broker.name()) == 0)) {

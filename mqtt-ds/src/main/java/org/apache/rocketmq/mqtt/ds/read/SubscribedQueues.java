@@ -80,13 +80,16 @@ public final class SubscribedQueues
     private final SharedReads<Delivery.Queued, Optional<StoredMessage>> rereads;
     private final SubscribedQueue.ReaderFactory readerFactory = this::newReader;
 
-    /** In queues without a subscriber: a message may be stored between the start point of one and its first read. */
+    /** Arrivals in queues without a subscriber: see {@link #join}. */
     private final RecentArrivals earlyArrivals;
 
     private final StartingSubscriptions starting;
     private final StartPointRequests startRequests;
 
-    /** A broker with RocksDB keeps each queue in its heap that it was asked for. A fleet must not cause that. */
+    /**
+     * Limits the questions for the ends of queues. A broker with RocksDB keeps each queue in its heap that it was asked
+     * for.
+     */
     private final Allowance endRequests;
 
     private final Map<Source, Meters.Counter> arrivals = new EnumMap<>(Source.class);
@@ -270,6 +273,7 @@ public final class SubscribedQueues
         SubscribedQueue joined = join(queue, subscriber);
         for (Broker broker : cluster.brokers()) {
             KnownEntry entry = known.get(broker.name());
+            // TailSearch trusts a known entry only while it knows that the log still has it. So we ask again in time.
             if (entry != null && broker.logStart().takeRenewal(cluster.host().nanos())) {
                 CompletionStage<Void> unused = cluster.commitLogs().refresh(broker);
             }
@@ -278,7 +282,10 @@ public final class SubscribedQueues
         return interest(joined, subscriber);
     }
 
-    /** With buckets, the search has other steps. A queue with subscribers needs none. */
+    /**
+     * Asks for the end of a queue before its session resumes: see {@link EarlyEnds}. A queue with subscribers needs no
+     * search. With buckets or a boundary, the search has other steps, and could not use the answer.
+     */
     @Override
     public boolean expectResume(QueueName queue, Map<String, KnownEntry> known) {
         if (queues.containsKey(queue)) {
@@ -312,12 +319,16 @@ public final class SubscribedQueues
 
     private SubscribedQueue join(QueueName name, SubscribedQueue.Subscriber subscriber) {
         SubscribedQueue queue = queues.computeIfAbsent(name, this::newQueue);
-        while (!queue.add(subscriber)) { // its last subscriber has just left
+        // The last subscriber has just closed this queue, and may not have removed it from the map yet.
+        while (!queue.add(subscriber)) {
             queues.remove(name, queue);
             queue = queues.computeIfAbsent(name, this::newQueue);
         }
         SubscribedQueue joined = queue;
         cluster.brokers().forEach(feeds::at);
+        // A message can be stored and announced between the subscriber's start point and this call. No queue took that
+        // arrival, and it is not repeated. So the queue gets it now.
+        // (SubscribedQueuesTest#aSubscriberLearnsOfAMessageThatArrivedBeforeItJoined)
         for (Arrival early : earlyArrivals.of(name)) {
             if (subscriber.needs(early)) {
                 joined.onArrival(early.broker(), early.position(), null, null);
@@ -325,6 +336,8 @@ public final class SubscribedQueues
         }
         long now = cluster.host().nanos();
         joined.checks.subscribed(now);
+        // The list is limited, and has dropped an arrival that may have been for this queue. A sweep looks.
+        // (SubscribedQueuesTest#aSubscriberGetsACheckIfSuchAnArrivalMayBeForgotten)
         if (earlyArrivals.forgotten().stream().anyMatch(early -> early.isRecent() && subscriber.needs(early))) {
             joined.checks.add(1, now);
         }
@@ -389,6 +402,7 @@ public final class SubscribedQueues
                 return hasBuckets(name)
                         ? CompletableFuture.completedStage(0L)
                         : ask(name, broker -> joined.expiredFrom(broker, reader(joined.name(), broker), offset))
+                                // Buckets may have begun during the request, and then its offsets count other entries.
                                 .thenApply(expired -> hasBuckets(name) ? 0L : expired);
             }
 
@@ -407,9 +421,12 @@ public final class SubscribedQueues
     }
 
     /**
-     * Completes when all queues have the messages before those that the broker has shown so far. With RocksDB, it shows a
-     * write batch in one queue after another, in the order of a hash map, and no request tells when it is done. But it
-     * begins the next batch only then, and a marker that is stored now is in a later one.
+     * Completes when all queues have the messages before those that the broker has shown so far.
+     *
+     * <p>With RocksDB, a broker shows a write batch in one queue after another, in the order of a hash map. A session
+     * could see message 2 in one queue, find the end of another queue still before message 1, and send 2 first. No
+     * request tells when the batch is done. But the broker begins the next batch only then, and a marker that is stored
+     * now is in a later batch. See {@code UnannouncedMessagesTest#theEndOfAQueueCountsOnlyBehindAMarker}.
      */
     private CompletionStage<?> settled(Broker broker) {
         return broker.fillsQueuesInOrder()
@@ -432,7 +449,11 @@ public final class SubscribedQueues
         cuts = List.copyOf(all);
     }
 
-    /** Completes when the queues expect the messages before a cut, up to which the working brokers have indexed. */
+    /**
+     * Completes when the queues know of all their messages before a cut, from the feeds. The working brokers have
+     * indexed up to the cut. A broker that has failed or does not deliver is left out: its feed would not reach the
+     * cut.
+     */
     public CompletionStage<Void> expectBefore(StartPoint cut) {
         return Stages.all(cut.marks().entrySet().stream()
                 .filter(end -> !queues.isEmpty() && !hasFailed(end.getKey()))
@@ -518,13 +539,16 @@ public final class SubscribedQueues
         if (queue == null || !queue.onArrival(broker, position, content, isInFeed ? feeds.at(broker) : null)) {
             keepForNextSubscriber(name, broker, position);
         } else if (source == Source.OWN && position != ArrivalListener.UNKNOWN) {
+            // Only after a reader has taken the arrival: see SubscribedQueue.offer.
             queue.announcedAt = broker.name();
         }
     }
 
     private void keepForNextSubscriber(QueueName name, Broker broker, long position) {
         earlyArrivals.add(name, broker, position);
-        SubscribedQueue queue = queues.get(name); // a subscriber that came meanwhile did not see this arrival
+        // A subscriber may have joined since the caller looked, and may have read the early arrivals before this
+        // arrival was added. So we look again. At worst the queue is told twice.
+        SubscribedQueue queue = queues.get(name);
         if (queue != null) {
             queue.onArrival(broker, position, null, null);
         }
@@ -586,7 +610,11 @@ public final class SubscribedQueues
         return queues.values();
     }
 
-    /** Subscribers that resumed while the broker was away have not read there yet, or only from a slave. */
+    /**
+     * A master answers again. Subscribers that resumed while it was away have not read there yet, or have read from a
+     * slave that lacked the last messages. No notice will announce these messages again, so their queues are read now.
+     * See {@code SubscribedQueuesTest#aResumedSubscriberGetsWhatItsReaderLackedWhenTheMasterIsBack}.
+     */
     @Override
     public void onAvailable(Broker broker) {
         feeds.restartAt(broker);
@@ -602,7 +630,11 @@ public final class SubscribedQueues
         });
     }
 
-    /** The broker lost part of its commit log: new messages may have lower offsets than those already read. */
+    /**
+     * The broker has lost part of its commit log, so new messages may get offsets that the readers have passed. Each
+     * reader must find its place in the new log.
+     * See {@code SubscribedQueuesTest#aReaderFindsItsPlaceInTheNewLogWithoutANotice}.
+     */
     @Override
     public void onLoss(Broker broker) {
         feeds.restartAt(broker);

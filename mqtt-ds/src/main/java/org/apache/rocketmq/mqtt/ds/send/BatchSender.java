@@ -155,8 +155,9 @@ final class BatchSender {
 
         void add(List<Chunk> chunks) {
             waiting.addAll(chunks);
+            // Earlier chunks wait, so a call of sendWaiting() is planned, or follows the next answer.
             if (waiting.size() > chunks.size()) {
-                return; // they are sent with the first ones, or after them
+                return;
             }
             if (loop == loops.main) {
                 sendWaiting();
@@ -184,7 +185,10 @@ final class BatchSender {
                             loop);
         }
 
-        /** Removes the waiting chunks if the broker did not answer: another broker may take their messages. */
+        /**
+         * If the broker has not answered, the waiting chunks fail as not sent. Sent to the same broker, they would time
+         * out too, and then count as possibly stored. This way another broker can take them without a search.
+         */
         private List<Chunk> answered(boolean hasAnswer) {
             requests--;
             List<Chunk> unsent = hasAnswer ? List.of() : List.copyOf(waiting);

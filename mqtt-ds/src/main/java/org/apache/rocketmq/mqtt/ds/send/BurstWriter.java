@@ -50,7 +50,11 @@ final class BurstWriter {
     /** A message that is in its parent topic, and not yet in its light queues. */
     private record Unlisted(Publication publication, Stored stored) {
 
-        /** A search may have found the message that another gateway stored, with light queues or a reference of its own. */
+        /**
+         * A reference needs the message's position. And if a search has found a message that this gateway never sent,
+         * another gateway has stored it, perhaps with light queues or with a reference. A second reference would
+         * deliver it twice.
+         */
         boolean canBeReferenced() {
             return stored.position() != ArrivalListener.UNKNOWN
                     && (!stored.wasFound() || publication.original().outgoing().mayHaveCopy());
@@ -68,6 +72,10 @@ final class BurstWriter {
             return publication.original().outgoing().identity();
         }
 
+        /**
+         * A message of QoS 0 is left out of a restored reference: subscribers may have got it before the failover.
+         * See {@code FailoverTest#restoresALostReferenceForTheMessagesThatTheNewMasterHas}.
+         */
         long positionToRestore() {
             return publication.isAtMostOnce() ? ArrivalListener.UNKNOWN : stored.position(); // [MQTT-4.3.1-1]
         }
@@ -81,7 +89,7 @@ final class BurstWriter {
         this.copies = meters.counter("mqtt_store_reference_copies");
     }
 
-    /** Finishes all publications. Fails if the client will send one of them again. */
+    /** Finishes all publications. Fails if a client will send one of these messages again. */
     CompletionStage<Void> store(List<Publication> burst) {
         String id = BurstIds.of(
                 senders.settings().dispatchTopicFor(burst.get(0).message().topic()),
@@ -91,6 +99,8 @@ final class BurstWriter {
         CompletableFuture<?>[] originals = new CompletableFuture<?>[burst.size()];
         for (int i = 0; i < originals.length; i++) {
             Publication.Send send = burst.get(i).original();
+            // The message names its burst in place of its light queues. If this gateway ends between the two steps, the
+            // next gateway finds the message, and uses that name to search for the reference.
             if (send.outgoing().properties.remove(MessageProperties.DISPATCH_LIST) != null) {
                 send.outgoing().properties.put(MessageProperties.REFERENCE, id);
             }
@@ -119,7 +129,10 @@ final class BurstWriter {
                 }
                 each.finish(fault);
             } else if (firstFault != null && !each.isAtMostOnce()) {
-                each.finish(firstFault); // it must not overtake the one that the client sends again
+                // An earlier message of this publisher has failed, and the client will send both again. This message
+                // stays out of the light queues, or it would overtake the failed message.
+                // (FailoverTest#noMessageOfABurstOvertakesOneThatItsClientSendsAgain_MQTT_4_6_0_5)
+                each.finish(firstFault);
             } else {
                 unlisted.add(new Unlisted(each, original.join()));
             }
@@ -152,6 +165,10 @@ final class BurstWriter {
         if (next.publication().done().isDone()) {
             return addFrom(first + 1, all, id, served);
         }
+        // The message needs its own entry. That is also so if its broker was sent a reference of this burst already:
+        // that reference has failed or has ended before this message, and a second would have the same key. Each
+        // publisher goes on separately, so that its copies neither delay nor fail the messages of others.
+        // (SharedBurstsTest#doNotWaitForTheLightQueueOfAnotherAtTheQuota)
         if (!next.canBeReferenced() || !served.add(broker)) {
             // One publisher's copy must neither delay nor fail those of others.
             Collection<List<Unlisted>> parts = byPublisher(all.subList(first, all.size()));
@@ -187,6 +204,7 @@ final class BurstWriter {
         Outgoing reference = entry.outgoing();
         reference.ignorePauses();
         reference.isWithdrawn = () -> messages.stream().allMatch(Unlisted::isWithdrawn);
+        // Read before the send, so that the reference lies behind this position.
         long mark = Math.max(0, broker.mark());
         reference.identify(identityOf(messages.stream().map(Unlisted::identity).toList(), content, broker));
         return references.store(ReferenceWriter.senderOf(content), entry).handle((stored, fault) -> {
@@ -195,6 +213,8 @@ final class BurstWriter {
                         messages.stream().map(Unlisted::positionToRestore).toList();
                 storedReferences.add(content, positions, reference, stored);
                 references.announce(entry, stored, number -> {
+                    // If the reference may be stored twice, subscribers must read the queue. With the second reference
+                    // from memory, they could get the first reference after later messages.
                     boolean isEarly = senders.noteInHistory(
                             messages.get(number).publication(), reference.mayHaveCopy() ? null : stored);
                     return (queue, position, early) ->
@@ -211,8 +231,10 @@ final class BurstWriter {
     }
 
     /**
-     * The first send of a reference has keys if that of one of its messages would. {@link StoredReferences} keeps the
-     * result without counting it, so it holds only those keys.
+     * The keys by which readers know a second copy of the messages of a reference. The first send of the reference has
+     * keys if any of its messages would have had a key in its own first send. The result holds only these keys and not
+     * the messages, because {@link StoredReferences} keeps it outside the memory limit.
+     * See {@code BurstWriterTest#aReferenceKeepsOnlyTheKeysThatItNames}.
      */
     static Identity identityOf(List<Identity> own, Reference content, Broker broker) {
         List<String> keys = own.stream()
@@ -232,7 +254,9 @@ final class BurstWriter {
     }
 
     /**
-     * The reference may be stored, so readers must know the copies of its messages as such.
+     * The send of a reference has failed, but the broker may have stored it. Its messages now get copies. Each copy
+     * gets the key that its message has in the reference, so that a reader which finds both skips the copy.
+     * See {@code BrokerFailuresTest#subscribersGetABurstOnceIfItsReferenceWaitsInAStalledIndex}.
      *
      * @param beforeSend the end of the broker's log before the reference was sent
      */
@@ -253,17 +277,17 @@ final class BurstWriter {
                 message.stored(), publication.message(), publication.original().queues());
     }
 
-    /**
-     * Only messages of QoS 1 may get a copy while the reference may be stored, too. Those behind a message that the client
-     * sends again must not overtake it. If a stalled index holds the reference, the copies would go to another broker, where
-     * readers do not know them as copies. So these messages are refused, as single ones are.
-     */
+    /** A reference has failed. Fails the messages that must not get a copy; {@link #addFrom} copies the others. */
     private void notReferred(Broker broker, Outgoing reference, List<Unlisted> messages) {
+        // The reference may be stored, so readers look into its queues.
         if (reference.isUnanswered()) {
             senders.announce(reference.queues(), broker, ArrivalListener.UNKNOWN, null);
         }
         GatewayException fault =
                 new GatewayException(Category.RETRY, broker + " has not added the message to its light queues");
+        // The broker has the reference, but its index stands still. Copies would go to another broker, where readers
+        // cannot know them as copies, and subscribers would get both when the index goes on. So the messages fail.
+        // (InterruptedWorkTest#aBurstGetsNoCopiesElsewhereWhileAStalledIndexHoldsItsReference)
         boolean comesAgain = reference.unindexedAt != null
                 && broker.answers()
                 && !broker.delivers()
@@ -271,8 +295,12 @@ final class BurstWriter {
         for (Unlisted each : messages) {
             Publication publication = each.publication();
             Once once = publication.deduplication();
+            // A message with a key gets no copy if the reference may be stored, or if its permit has ended. The client
+            // repeats it, and a search then decides. Later messages fail too, or they would overtake it.
+            // (PublisherOrderTest#deliversEachMessageOnceIfTheConnectionEndsBetweenTheStepsOfABurst_MQTT_4_3_3_2)
             comesAgain |=
                     once != null && (reference.isUnanswered() || !once.permit().getAsBoolean());
+            // QoS 0 is never repeated. It gets a copy only if the reference is certainly not stored [MQTT-4.3.1-1].
             if (publication.isAtMostOnce() ? reference.isUnanswered() : comesAgain) {
                 publication.finish(fault);
             }
@@ -312,17 +340,22 @@ final class BurstWriter {
     }
 
     /**
-     * A message that a search has found may belong to a burst that ended between its two steps. Then its light queues get
-     * a copy.
+     * A gateway has stored the messages of a burst, and has ended before it stored the reference. The client repeats a
+     * message here, and the search finds it. If we only acknowledged it, no subscriber would ever get it. So we search
+     * for the reference too, and store a copy for the light queues if it is missing.
+     * See {@code PublisherOrderTest#deliversEachMessageOnceIfTheConnectionEndsBetweenTheStepsOfABurst_MQTT_4_3_3_2}.
      */
     CompletionStage<Void> addToQueuesIfMissing(Publication publication, Stored stored) {
         if (!stored.wasFound() || publication.original().queues().isEmpty()) {
             return CompletableFuture.completedStage(null);
         }
         Publication.Send copy = prepareCopy(publication, true);
-        senders.searchEarly(copy); // beside the search for the reference, because the next message waits for both
+        // An earlier repeat may have stored the copy. Both searches run at once, because the next message waits for
+        // both.
+        senders.searchEarly(copy);
         return stored.read(senders.context().calls()).thenCompose(found -> {
             String id = found.map(Reference::idIn).orElse(null);
+            // The message is of no burst, so it has named its light queues itself.
             if (id == null) {
                 return CompletableFuture.completedStage(null);
             }
@@ -350,6 +383,7 @@ final class BurstWriter {
             Reference content = found.map(Reference::decode).orElse(null);
             int number =
                     content == null ? -1 : content.numberOf(message.broker().logOffsetOf(message.position()));
+            // The burst has a reference, but that has expired or leaves this message out.
             if (content == null || number < 0) {
                 return copy(publication, message, true);
             }
@@ -357,7 +391,9 @@ final class BurstWriter {
                     .filter(queue -> content.numbersIn(queue.value()).contains(number))
                     .toList();
             senders.announce(queues, reference.broker(), reference.position() + number, null);
-            storedReferences.add(publication, message, reference); // its own gateway may not know that it is stored
+            // We acknowledge the message, so we must restore its entry after a failover. The gateway that sent the
+            // reference may never have learned that it was stored.
+            storedReferences.add(publication, message, reference);
             return senders.dropped()
                     .queuesWithout(reference)
                     .thenCompose(lacking -> senders.replaceEntries(publication, publication.original(), lacking));

@@ -35,10 +35,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a message is already stored, before it is sent again. Asks every broker that may have it in four
- * steps: a request on the connection of the sends, so that the broker has read all earlier ones; its progress, until
- * they are stored and indexed; the index of keys; and the queue itself, if the index is missing, or has gaps
- * after a crash or a failover. Any thread. One entry per broker.
+ * Finds out whether a message is already stored, before it is sent again. A wrong "no" stores the message twice, and a
+ * broker's index of keys says "no" for a message that it has not reached yet. So each broker is asked in four steps:
+ *
+ * <ol>
+ *   <li>A query for the key, on the connection of the sends. The answer shows that the broker has read all earlier
+ *       sends.
+ *   <li>The broker's progress, until these sends are stored and indexed.
+ *   <li>A second query for the key.
+ *   <li>A scan of the consume queue, if the index is missing, or has gaps after a crash or a failover.
+ * </ol>
+ *
+ * <p>Any thread. Keeps one entry for each broker.
  */
 final class DuplicateCheck {
 
@@ -90,7 +98,7 @@ final class DuplicateCheck {
         this.found = meters.counter("mqtt_store_searches_found");
     }
 
-    /** Starts a search early; null if too many run, because each one delays the sends a little. */
+    /** Starts a search early; null if too many early searches run, because each search delays the sends a little. */
     @Nullable
     CompletionStage<Optional<Stored>> ifRoom(Supplier<CompletionStage<Optional<Stored>>> search) {
         if (early.get() >= MOST_EARLY) {
@@ -101,7 +109,7 @@ final class DuplicateCheck {
     }
 
     /**
-     * Empty if no broker has the message with this UNIQ_KEY; fails with RETRY if one that may have it is silent.
+     * Empty if no broker has the message with this UNIQ_KEY. Fails with RETRY if a broker that may have it is silent.
      *
      * @param since the message is not before these log positions
      */
@@ -136,7 +144,10 @@ final class DuplicateCheck {
         });
     }
 
-    /** Completes when all brokers have answered. One that has the message outweighs failures of the others. */
+    /**
+     * The first result that has the message, even if other searches have failed. Empty only if all searches have
+     * answered "no"; otherwise it fails.
+     */
     static CompletionStage<Optional<Stored>> anyOf(List<CompletionStage<Optional<Stored>>> results) {
         CompletionStage<Optional<Stored>> any = CompletableFuture.completedStage(Optional.empty());
         for (CompletionStage<Optional<Stored>> result : results) {
@@ -153,7 +164,9 @@ final class DuplicateCheck {
     private CompletionStage<Optional<Stored>> findAt(
             Broker broker, String topic, @Nullable QueueAddress queue, Sought sought) {
         String key = sought.key();
-        if (broker.isRemoved()) { // a route or a slave is left
+        // The master is not expected back, so waiting for it would stop all repeated messages for ever. Only a slave
+        // that is left can still tell. (DuplicateCheckTest#waitsForABrokerThatIsAwayUntilItIsRemoved)
+        if (broker.isRemoved()) {
             return calls.keys()
                     .findAtSlave(broker, topic, key)
                     .thenApply(position -> position.map(at -> new Stored(broker, at, topic)));
@@ -162,7 +175,10 @@ final class DuplicateCheck {
                 ? findAtMaster(broker, topic, queue, sought)
                 : CompletableFuture.failedStage(new GatewayException(
                         Category.RETRY, broker + " is away and may have message " + key + " of topic " + topic));
-        // A master that a controller has replaced is listed as a slave, and shows messages until it deletes them.
+        // If the master cannot answer, a slave's "yes" counts, but not its "no": the slave may be behind.
+        // (DuplicateCheckTest#believesASlaveThatHasTheMessageWhileTheMasterCannotTell) With a controller, not even its
+        // "yes" counts. The slave may be the replaced master, which has stored the message after the election and is
+        // about to delete it. (DuplicateCheckTest#believesNoSlaveOfAController)
         return atMaster.handle((position, fault) -> fault == null || broker.hasController()
                         ? atMaster
                         : calls.keys().findCopy(broker, topic, key).thenApply(copied -> {
@@ -199,7 +215,11 @@ final class DuplicateCheck {
                                 : findBeyondIndex(broker, topic, queue, sought, progress)));
     }
 
-    /** Skips a broker that forbids reading: waiting for it would stop the messages to all others. */
+    /**
+     * The fourth step. If an operator has forbidden reading at the broker, the index alone decides. Each repeated
+     * message is searched for at all brokers, so waiting for this broker would stop the messages to all others.
+     * See {@code DuplicateCheckTest#usesOnlyTheIndexOfABrokerThatNobodyMayRead}.
+     */
     private CompletionStage<Optional<Long>> findBeyondIndex(
             Broker broker, String topic, @Nullable QueueAddress queue, Sought sought, BrokerProgress progress) {
         CompletionStage<Optional<Long>> position = queue == null
@@ -214,8 +234,11 @@ final class DuplicateCheck {
     }
 
     /**
-     * Gives the broker time to read the sends of connections that had ended before its last answer. That spares RocketMQ's
-     * consumers a second copy; the readers of light queues skip one however late it is.
+     * A broker hangs with a send in its socket, and that connection ends. The broker wakes up, and answers our query on
+     * a new connection before it reads the old socket. So we give it time to read the sends of connections that had
+     * ended before its last answer. That spares RocketMQ's consumers a second copy; readers of light queues skip the
+     * copy however late it is.
+     * See {@code DuplicateCheckTest#waitsOnceUntilTheBrokerHasReadTheSendsOfAnEndedConnection}.
      */
     private CompletionStage<Void> interruptedSendsRead(Broker broker, int ended) {
         broker.interruptedSends().brokerAnswered(ended);
@@ -228,7 +251,11 @@ final class DuplicateCheck {
         return read;
     }
 
-    /** The name server lists no queues of the topic there. That may be outdated, so the broker itself is asked. */
+    /**
+     * The name server lists no queues of the topic at this broker, so there is nothing to scan. That list may be
+     * outdated. If the broker itself has the topic, the search fails: a "no" would have skipped the scan.
+     * See {@code DuplicateCheckTest#usesOnlyTheIndexOfABrokerThatNobodyMayRead}.
+     */
     private CompletionStage<Optional<Long>> requireNoTopic(Broker broker, String topic, String key) {
         return calls.admin().hasTopic(broker, topic).thenApply(has -> {
             if (has) {
@@ -268,9 +295,14 @@ final class DuplicateCheck {
 
         private CompletionStage<BrokerProgress> onPolled(long confirmed, @Nullable Throwable fault) {
             BrokerProgress now = broker.progress();
+            // Callers share requests, so this answer may be older than the sends that we wait for.
+            // (DuplicateCheckTest#reportsNoProgressWhileEarlierSendsWaitAtTheBroker)
             if (now == null || now.askedAtNanos() - since < 0) {
                 return pollAgain(" does not report its progress", fault);
             }
+            // While an earlier send waits in the broker's queue of requests, the end of the log is still before that
+            // message. Afterwards the end is fixed, or the messages of other clients would prolong the wait for ever.
+            // (BrokerFailuresTest#aSearchWaitsForASendThatIsStuckInTheBroker)
             if (end < 0 && now.hasStartedSendsBefore(since)) {
                 end = now.end();
             }
@@ -278,6 +310,7 @@ final class DuplicateCheck {
             if (end >= 0 && indexed >= end) {
                 return CompletableFuture.completedStage(now);
             }
+            // The patience begins again while the index moves, however far it is behind.
             if (end >= 0 && indexed > indexedTo) {
                 indexedTo = indexed;
                 movedAtNanos = calls.host().nanos();
@@ -311,7 +344,9 @@ final class DuplicateCheck {
         if (known != null && known.bootMillis() == progress.bootMillis() && known.epoch() == epoch) {
             return CompletableFuture.completedStage(known);
         }
-        // A server cuts its log in the epoch of another master, and is elected in a third.
+        // A server has a log of one epoch, cuts it as the slave of another master, and is elected in a third epoch. Its
+        // index then skips new messages up to the former end of its log. Before epoch 3 there is no such gap.
+        // (BrokerFailuresTest#aSearchFindsAMessageThatTheIndexOfAFormerMasterHasSkipped)
         CompletionStage<List<Long>> cuts =
                 epoch > 2 ? calls.admin().epochStarts(broker) : CompletableFuture.completedStage(List.of());
         return calls.keys()
@@ -326,7 +361,9 @@ final class DuplicateCheck {
                                 starts))
                 .exceptionally(fault -> {
                     if (GatewayException.of(fault).category() == Category.RETRY) {
-                        throw GatewayException.of(fault); // a busy broker must not get a scan for each search
+                        // If we noted "no index" for a broker that is only busy, each search would scan a queue.
+                        // (DuplicateCheckTest#doesNotTakeABusyBrokerForOneWithoutAnIndex)
+                        throw GatewayException.of(fault);
                     }
                     LOG.warn("broker={} does not tell whether it indexes keys: {}", broker, fault.toString());
                     return new KeyIndexState(progress.bootMillis(), epoch, false, 0, List.of());

@@ -190,7 +190,11 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         return replication == null ? List.of() : replication.findings(masters);
     }
 
-    /** See {@link ReplicationWaiter#awaitRead}. A master may have shown the message just before it failed. */
+    /**
+     * Completes when subscribers may get a message of QoS 2 that was just read: see
+     * {@link ReplicationWaiter#awaitRead}. If the master has shown the message and has then failed, it cannot report
+     * its replication. The message is then read again, which a slave answers.
+     */
     public CompletionStage<Void> whenAtSlave(Broker broker, long position, String topic) {
         if (replication == null || !broker.hasSlave() || broker.showsOnlyCopiedMessages()) {
             return CompletableFuture.completedStage(null);
@@ -214,7 +218,9 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
     public CompletionStage<Void> appendOnce(Message message, String key, boolean mayBeStored, BooleanSupplier permit) {
         Once once = new Once(key, mayBeStored, permit);
         PublishHistory history = once.history();
-        // A receipt needs a session that has recorded the message.
+        // With a serial, a session sends the message without recording it first. A receipt needs that record.
+        // (ReservedIdsTest#aMessageWithAReceiptIsRecordedFirst) A repeated message gets no serial, because it may be
+        // stored already with the serial of its first connection. (RepeatedMessagesTest#aRepeatedMessageGetsNoSerial)
         boolean getsSerial = !mayBeStored && message.properties().receipt() == null && formats.hasSerials();
         return append(
                 history != null && getsSerial ? message.withSerial(history.nextSerial(message.topic(), key)) : message,
@@ -267,7 +273,10 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         return routeRequests.completeEarlierAttempt(publication, store(publication));
     }
 
-    /** Reserves memory for the wait only: storing reserves its own. */
+    /**
+     * Holds a message while this gateway may lack routes for it. The memory is reserved for the wait only: storing
+     * reserves memory again.
+     */
     private CompletionStage<Void> storeAfterRoutes(
             Message message, @Nullable Once deduplication, @Nullable PublishHistory history) {
         int weight = message.weight();
@@ -279,7 +288,8 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         long heldAt = pauses.now();
         return routeCheck.hold(message, hasAllRoutes -> {
             pendingBytes.addAndGet(-weight);
-            // During a pause, another gateway may have stored the message.
+            // Outgoing notices only the pauses after its creation. If the process was paused during this wait, the
+            // client may have repeated the message at another gateway, so the send needs a search.
             Once once = deduplication != null && pauses.pausedSince(heldAt)
                     ? new Once(deduplication.key(), true, deduplication.permit())
                     : deduplication;
@@ -294,7 +304,10 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         return sequences.has(publisher);
     }
 
-    /** Publishing there needs no access rule, so only the gateways that wait for answers get the message. */
+    /**
+     * Stores a device's answer to a request of the REST API. Clients need no access rule to publish an answer. So it
+     * enters only the queue of the gateways that wait for answers, and not the queues of other matching filters.
+     */
     private CompletionStage<Void> answerApi(Message message, @Nullable Once deduplication) {
         QueueName waiting = LmqNames.of(SpecialTopics.apiAnswersOf(Tenant.of(message.topic())));
         if (!queues.routedTo(message.topic()).contains(waiting)) {
@@ -394,15 +407,22 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
             encoded.assignId(receipt);
         }
         List<List<QueueName>> portions = DispatchLists.portions(targets);
+        // RocketMQ adds no message of such a topic, for example a batch topic, to light queues. So backend services
+        // read the original, and subscribers get copies from the dispatch topic.
+        // (RefusedMessagesTest#deliversMessagesOfABatchTopicWhichHasNoLightQueues)
         if (!targets.isEmpty() && !senders.context().topics().hasLightQueues(parent)) {
-            portions.add(0, List.of()); // backend services read the original, subscribers the copies
+            portions.add(0, List.of());
         }
         List<Publication.Send> sends = new ArrayList<>(portions.size());
-        // QoS 0 can wait for its broker while the lease ends. The client's next gateway then stores later messages.
+        // A message of QoS 0 waits for its broker, this gateway's lease ends, and the client publishes newer messages
+        // at its next gateway. The waiting message is then dropped, or it would arrive after them.
+        // (PublisherOrderTest#dropsAMessageOfQos0ThatTheNextConnectionOvertakesWhileItWaits)
         BooleanSupplier isWanted = history == null ? Outgoing.ALWAYS : () -> !history.isWithdrawn(message);
         sends.add(senders.prepare(keyOf(parent, message), encoded, portions.get(0), deduplication, isWanted));
         Outgoing original = sends.get(0).outgoing();
-        // A key costs readers a pull, so the first copy of a service's message has one only at QoS 2.
+        // This send can arrive late, after another gateway has searched in vain and has stored the message. With the
+        // key, readers skip whichever copy is second. (ExactlyOnceTest#aLateFirstCopyDoesNotComeFromMemory) That costs
+        // them a pull, so the first copy of a service's message has a key only at QoS 2.
         boolean needsKey =
                 message.qos() == Qos.EXACTLY_ONCE || !settings.isDispatchTopic(parent) || original.mayBeStored();
         if (original.key != null && needsKey && !targets.isEmpty()) {
@@ -436,6 +456,11 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         return id == null ? stored : stored.thenRun(() -> tracer.add(TraceStep.ofStored(publication.message(), id)));
     }
 
+    /**
+     * Whether a message with a key, such as a will, has earlier messages of its client before it. {@link WillBursts}
+     * knows no order of publishers, so the will would overtake the client's last messages there.
+     * See {@code PublisherSequenceTest#aWillDoesNotOvertakeTheLastMessageOfItsClient}.
+     */
     private boolean followsMessages(Publication publication) {
         ClientId publisher = publication.message().publisher();
         return publication.deduplication() != null && publisher != null && sequences.has(publisher);
@@ -448,6 +473,9 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
 
     private void storeInOrder(Publication publication) {
         ClientId publisher = publication.message().publisher();
+        // A message without subscribers needs no order across topics. But if earlier messages wait in the sequence, it
+        // goes there too: it would reach the sender of its topic before them.
+        // (PublisherSequenceTest#aMessageWithoutSubscribersDoesNotOvertakeOneOfItsTopicThatWaits_MQTT_4_6_0_5)
         if (publisher == null || (!publication.hasSubscribers() && !sequences.has(publisher))) {
             storeAtOnce(publication);
             return;

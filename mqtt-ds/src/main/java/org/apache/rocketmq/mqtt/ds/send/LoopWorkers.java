@@ -54,6 +54,8 @@ final class LoopWorkers<K, T> {
 
     void add(K key, T item) {
         Worker<T> worker = workers.compute(key, reserve);
+        // An item from another thread may still wait in the loop's tasks. This item must not overtake it.
+        // (LoopWorkersTest#anItemDoesNotOvertakeOneFromAnotherThread_MQTT_4_6_0_5)
         if (worker.loop.isCurrent() && worker.posted == worker.taken + 1) {
             worker.take(item);
         } else {
@@ -65,7 +67,11 @@ final class LoopWorkers<K, T> {
         return workers.containsKey(key);
     }
 
-    /** A worker calls this on its loop when it has no work. It stays if an item is on its way. */
+    /**
+     * A worker calls this on its loop when it has no work. It stays if an item is on its way to it: a new worker could
+     * otherwise start the next item before that item.
+     * See {@code LoopWorkersTest#anItemDoesNotOvertakeOneFromAnotherThread_MQTT_4_6_0_5}.
+     */
     void release(K key, Worker<T> idle) {
         workers.computeIfPresent(
                 key, (same, worker) -> worker == idle && worker.posted == worker.taken ? null : worker);

@@ -17,8 +17,8 @@ import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 
 /**
- * The messages that were {@linkplain Offer offered} to subscribers, until they have their entries, in whichever way these
- * are stored. Any thread.
+ * Keeps the messages that were {@linkplain Offer offered} to subscribers until their entries are stored, and then tells
+ * each offer its place. The entry may be the message itself, a reference or a copy. Any thread.
  */
 final class Offers {
 
@@ -28,7 +28,7 @@ final class Offers {
     private final Nodes nodes;
     private final Map<Instance, CompletableFuture<Place>> places = new ConcurrentHashMap<>();
 
-    /** A client may publish equal messages. */
+    /** Compares messages by identity: a client may publish two equal messages, which get different places. */
     private record Instance(Message message) {
 
         @Override
@@ -50,7 +50,17 @@ final class Offers {
         this.arrivals = arrivals;
     }
 
-    /** During a failure a session does not wait for the entry, and would send the message again. */
+    /**
+     * Whether a message may be offered now. A session that has taken an offer sends nothing else until it learns the
+     * place. If a failure holds the entry up, the session goes on without the place, and later sends the message a
+     * second time. So no message is offered while such a failure is known.
+     * See {@code OffersTest#aGatewayWhoseLeaseIsInDoubtOffersNothingAndRepeatsNothing}.
+     *
+     * <p>A large message fits no shared burst, so its write has nothing to wait for. With {@code awaitSlave}, the place
+     * is told only when a slave has the message, and that wait has no limit. A broker that shows messages late gives no
+     * message from memory, as in {@link Senders#noteInHistory}.
+     * See {@code PublisherSequenceTest#aMessageThatMustReachASlaveIsNotOffered}.
+     */
     boolean suits(Message message, Broker broker) {
         return Offer.suits(message)
                 && message.weight() <= BurstSize.MOST_BYTES_OF_SMALL_MESSAGE
@@ -79,17 +89,25 @@ final class Offers {
             CompletionStage<?> done) {
         CompletableFuture<Place> place = new CompletableFuture<>();
         places.put(new Instance(message), place);
+        // If the write fails, stored() is never called. The session must still stop waiting for the place.
         CompletionStage<?> unused = done.whenComplete((result, fault) -> complete(message, Place.NOWHERE));
         return arrivals.offer(
                 queues, new Offer(message, broker.name(), sinceNanos, hurry, place, this::areEntriesAdded, -1));
     }
 
-    /** The entry of a service's message needs the lease, and can wait behind one for another broker. */
+    /**
+     * Asks about all brokers, and not only the broker of the offer: the entry of a service's message can wait behind an
+     * entry for another broker. It also waits while this gateway's lease is in doubt.
+     */
     private boolean areEntriesAdded() {
         return nodes.isLeaseSure() && cluster.possible().stream().allMatch(Offers::addsEntries);
     }
 
-    /** The entry of a message that may be offered is stored for another object. */
+    /**
+     * The light queues get a copy in place of a message that may have been offered. The place of the copy then
+     * completes the offer. Otherwise the session would learn no place, and would send the copy as a new message.
+     * See {@code OffersTest#aMessageThatGetsALateCopyForItsMaximumAgeComesOnce}.
+     */
     void storeAs(Message message, Message copy) {
         CompletableFuture<Place> place = places.get(new Instance(message));
         if (place != null && places.putIfAbsent(new Instance(copy), place) == null) {
@@ -97,7 +115,10 @@ final class Offers {
         }
     }
 
-    /** To be called before an entry is announced; see {@link Place}. */
+    /**
+     * Tells an offer its {@link Place}. To be called before the entry is announced, so that the session has recorded
+     * the message when it finds the entry in its queue.
+     */
     void stored(Message message, Broker broker, long position, int number) {
         if (position != ArrivalListener.UNKNOWN && !places.isEmpty()) {
             complete(message, new Place(broker.name(), position, number));

@@ -19,18 +19,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the messages of one publisher to one topic in order [MQTT-4.6.0-5], or those to {@linkplain SenderKey#orderKey
- * all topics}, each until it is stored or late. A late message is dropped together with the messages queued after it.
- * Several messages are in flight together if that cannot change their order: see {@link SendAttempts#canLead}. The next
- * ones follow when all of them are answered. Lives while it has messages. Its loop owns it and its messages, and
- * completes their futures in the order of the messages.
+ * Sends the messages of one publisher to one topic in order [MQTT-4.6.0-5], or its messages to
+ * {@linkplain SenderKey#orderKey all topics}. It repeats the oldest message until that is stored or past its deadline.
+ * A late message is dropped together with the messages queued after it.
+ *
+ * <p>Several messages form one <i>flight</i> if that cannot change their order: see {@link SendAttempts#canLead}. The
+ * next flight begins when all messages of the last flight are answered. The sender lives while it has messages. Its
+ * loop owns it and its messages, and completes their futures in the order of the messages.
  */
 final class OrderedSender extends LoopWorkers.Worker<List<Outgoing>> {
 
     private static final Logger LOG = LoggerFactory.getLogger(OrderedSender.class);
     private static final Backoff RETRIES = new Backoff(20, 1_000);
 
-    /** Such an attempt costs no request, and the agreement takes about a second. */
+    /**
+     * Pauses while the gateways agree on buckets. That takes about a second, and an attempt meanwhile costs no request.
+     */
     private static final Backoff WHILE_AGREEING = new Backoff(20, 80);
 
     private static final int MOST_IN_FLIGHT = 64;
@@ -55,14 +59,17 @@ final class OrderedSender extends LoopWorkers.Worker<List<Outgoing>> {
     @Override
     void add(List<Outgoing> messages) {
         for (Outgoing each : messages) {
+            // A client that reconnects repeats its whole window. The searches run side by side, not one after another.
             if (each.needsSearch()) {
                 attempts.of(each).searchEarly(each);
             }
+            // This sender has several topics. Their RocketMQ topics are looked up side by side too.
             if (each.ownKey() != null) {
                 attempts.of(each).lookUpEarly();
             }
         }
         waiting.addAll(messages);
+        // The sender was idle. Otherwise the end of the present flight sends these messages.
         if (waiting.size() == messages.size()) {
             sendFrom(messages.get(0));
         }
@@ -136,7 +143,10 @@ final class OrderedSender extends LoopWorkers.Worker<List<Outgoing>> {
             this.results = results;
         }
 
-        /** Whether a message that has failed was for the same queue as this one. */
+        /**
+         * Whether an earlier message of this flight has failed that was for the same consume queue as the given
+         * message.
+         */
         boolean hasOvertaken(int index) {
             return failed.stream().anyMatch(earlier -> homes.get(earlier).equals(homes.get(index)));
         }
@@ -156,6 +166,8 @@ final class OrderedSender extends LoopWorkers.Worker<List<Outgoing>> {
                                 flight.done++;
                                 message.stored.complete(stored);
                             } else if (flight.messages.size() > 1 && isFinal(message, GatewayException.of(fault))) {
+                                // This message is never sent again, so the messages behind it have overtaken nothing.
+                                // (MessagesInFlightTest#doesNotRepeatTheMessagesBehindOneThatIsRefusedForGood)
                                 flight.done++;
                                 message.stored.completeExceptionally(fault);
                             } else {
@@ -177,20 +189,30 @@ final class OrderedSender extends LoopWorkers.Worker<List<Outgoing>> {
     }
 
     /**
-     * An earlier message has to be sent again. This one is sent again behind it, so that the newest message of a queue
-     * is the last one in the end, unless subscribers must not get it twice [MQTT-4.3.1-1, MQTT-4.3.3-2].
+     * Messages 1 and 2 were in flight together. The broker has refused 1, which will be sent again, and this is the
+     * result of 2. If 2 is stored, the queue would end with the older message 1. So 2 is sent again behind 1, and the
+     * queue gets 2, 1, 2. See {@code MessagesInFlightTest#sendsTheMessagesBehindARefusedOneAgain_MQTT_4_6_0_5}.
      */
     private static void onResultAfterFailure(Flight flight, int index, @Nullable Stored stored) {
         Outgoing message = flight.messages.get(index);
         if (stored == null) {
             flight.failed.set(index);
         } else if (message.isAtMostOnce || message.key != null || !flight.hasOvertaken(index)) {
+            // Subscribers must not get QoS 0 or 2 twice [MQTT-4.3.1-1, MQTT-4.3.3-2], even if the order suffers.
+            // (MessagesInFlightTest#doesNotRepeatStoredMessagesOfQos0_MQTT_4_3_1_1)
+            // (MessagesInFlightTest#doesNotRepeatStoredMessagesOfQos2_MQTT_4_3_3_2) A message for another consume queue
+            // has overtaken nothing. (MessagesInFlightTest#sendsToSeveralQueuesAtOnceAndRepeatsOnlyWhatOneHasRefused)
             message.markStoredEarly(stored);
         } else {
             message.sentAgain();
         }
     }
 
+    /**
+     * The broker's settings said that it keeps the order of requests, but they may have changed since its start. If it
+     * has stored a message before an earlier message of the same flight, it gets no parallel sends from now on.
+     * See {@code MessagesInFlightTest#stopsParallelSendsToABrokerThatHasChangedTheirOrder_MQTT_4_6_0_5}.
+     */
     private static void checkOrder(Flight flight, Stored stored) {
         Stored last = flight.last;
         if (last != null
@@ -223,6 +245,9 @@ final class OrderedSender extends LoopWorkers.Worker<List<Outgoing>> {
             context.topics().recheck(own.parent());
             message.endIfWithdrawn(context.calls().isHopeless());
         }
+        // The broker may have stored this message of QoS 0, and it has no key to search for. A second send could
+        // deliver it twice, so only this message is dropped.
+        // (SendAnswersTest#doesNotRepeatAQos0MessageThatMayBeStored_MQTT_4_3_1_1)
         if (retry && message.isAtMostOnce && message.isUnanswered()) {
             drop(message, false, fault); // [MQTT-4.3.1-1]
         } else {
@@ -245,13 +270,19 @@ final class OrderedSender extends LoopWorkers.Worker<List<Outgoing>> {
         Outgoing next = removeAndPeek(dropped);
         dropped.forEach(each -> each.stored.completeExceptionally(fault));
         if (next != null && fault.category() == Category.UNWANTED) {
-            loop.post(() -> sendFrom(next)); // limits the stack: the next may be unwanted, too
+            // Posted to limit the stack: the next message may be unwanted too, and fail at once.
+            loop.post(() -> sendFrom(next));
         } else if (next != null) {
             sendFrom(next);
         }
     }
 
-    /** The late messages, and those that would overtake one of them when it is sent again [MQTT-4.6.0-5]: not QoS 0. */
+    /**
+     * The messages to drop when the oldest is late. The client sends a dropped message of QoS 1 or 2 again, so later
+     * messages of these levels are dropped too: they would overtake it [MQTT-4.6.0-5]. Messages of QoS 0 stay until
+     * they are late themselves, because the client never repeats them.
+     * See {@code OrderedSenderTest#dropsTheMessagesQueuedAfterALateOne_MQTT_4_6_0_5}.
+     */
     private List<Outgoing> withFollowers() {
         List<Outgoing> dropped = new ArrayList<>();
         boolean comesAgain = false;

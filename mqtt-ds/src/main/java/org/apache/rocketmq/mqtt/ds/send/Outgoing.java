@@ -37,7 +37,9 @@ final class Outgoing {
     /** The permit of a message that no connection can withdraw. */
     static final BooleanSupplier ALWAYS = () -> true;
 
-    /** A client's next gateway waits longer for this one, even if its lease has ended. */
+    /**
+     * A younger message needs no search: a client's next gateway waits longer than this for a gateway without a lease.
+     */
     private static final long NEW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
@@ -118,8 +120,9 @@ final class Outgoing {
     final BooleanSupplier permit;
 
     /**
-     * Whether the client has left, and sends the message again on its next connection. Asked only after a send: the question
-     * makes that connection wait for this message. Set before the sender owns the message.
+     * Whether the client has left, and sends the message again on its next connection. It is asked only after a send,
+     * because asking for the permit makes the next connection wait for this message. Set before the sender owns the
+     * message.
      */
     BooleanSupplier isWithdrawn;
 
@@ -261,10 +264,14 @@ final class Outgoing {
         connectionsEnded = broker.interruptedSends().connectionsEnded();
         interruptedNanos = null;
         StartPoint since = identity.since();
+        // All sends of this message to a broker lie behind the end that its log had before the first send.
         if (!broker.equals(lastBroker)) {
             lastBroker = broker;
             copiesFrom = Math.max(0, since == null ? broker.mark() : since.at(broker.name()));
         }
+        // With these keys, a reader looks back to that position, and skips this send if an earlier send is there. That
+        // costs a pull, so a first send has them only if another gateway may store the message too.
+        // (OutgoingTest#namesItsUniqueKeyOnlyInARepeatedSend)
         if ((since != null || mayHaveCopy) && needsLightQueues()) {
             new OnceKeys(copiesFrom, identity.keys().get()).writeTo(properties);
         }
@@ -275,7 +282,10 @@ final class Outgoing {
         return lastBroker == null ? StartPoint.EARLIEST : StartPoint.EARLIEST.with(lastBroker.name(), copiesFrom);
     }
 
-    /** No other gateway uses its key. To be called before the message is added to its sender. */
+    /**
+     * For a message whose key no other gateway stores, so that a pause of this process is no reason for a search. To be
+     * called before the message is added to its sender.
+     */
     void ignorePauses() {
         hasOwnKey = true;
     }
@@ -301,7 +311,11 @@ final class Outgoing {
         earlySearch = search;
     }
 
-    /** Returns the early search once; null if there is none or a later send made it worthless. */
+    /**
+     * Returns the early search once; null if there is none. It is also null after a send without an answer: the search
+     * began before that send, so it cannot have found it.
+     * See {@code OutgoingTest#aSearchFromBeforeAnUnansweredSendIsNotUsed_MQTT_4_3_3_2}.
+     */
     @Nullable
     Search takeSearch() {
         Search search = unanswered.isEmpty() ? earlySearch : null;
@@ -325,7 +339,10 @@ final class Outgoing {
                 : null;
     }
 
-    /** The broker has the message, and gets it again behind an earlier one. */
+    /**
+     * The broker has the message, and gets it again behind an earlier message that it had refused. Readers must not
+     * skip the second copy, because that copy restores the order.
+     */
     void sentAgain() {
         copiesFrom = OnceKeys.NEVER;
         mayHaveCopy = true;
@@ -353,7 +370,7 @@ final class Outgoing {
         isRefusedInBatch = true;
     }
 
-    /** The broker has the message, but not one that was sent before it. */
+    /** The broker has stored the message, but has refused a message that was sent before it. */
     void markStoredEarly(Stored position) {
         storedEarly = position;
     }
@@ -364,7 +381,10 @@ final class Outgoing {
         return storedEarly;
     }
 
-    /** Whether the message can be sent without a search for it, together with others. */
+    /**
+     * Whether the message can join a flight. Otherwise it goes alone through the checks of {@link SendAttempts#start}.
+     * Call {@link #notePauses} first.
+     */
     boolean canFollow() {
         boolean isNew = !isRefusedInBatch && storedEarly == null && !(isAtMostOnce && isUnanswered());
         return isNew && !isLate() && keyToFind() == null && permit.getAsBoolean();
@@ -379,12 +399,17 @@ final class Outgoing {
     }
 
     /**
-     * The key to search for before the next send; null if none is needed. While this process was paused, the client may
-     * have moved to another gateway, which may have stored the message. A short pause does not void a search, or a
-     * saturated host would never finish one.
+     * Notes that another gateway may have stored this message, so that {@link #keyToFind} asks for a search.
      *
-     * <p>Without a sure lease, the next gateway does not wait for this one either. New messages need no search then, so that
-     * they do not depend on all brokers while the metadata is away.
+     * <p>This process is paused, the client times out and repeats the message at another gateway, and that gateway
+     * stores it. Then this process goes on, and has not heard of any of this. Without a search it would store a second
+     * copy. See {@code OutgoingTest#aMessageNeedsASearchAfterAPauseOfTheProcess}. After a search, only a long pause
+     * counts, or a saturated host would never get from the search to the send.
+     * See {@code OutgoingTest#aShortPauseDoesNotVoidASearch}.
+     *
+     * <p>The same can happen while the lease is in doubt, because the next gateway then stops waiting for this gateway.
+     * A new message needs no search yet, so that it does not depend on all brokers while the metadata is away.
+     * See {@code OutgoingTest#withoutASureLeaseOnlyAMessageThatHasWaitedNeedsASearch}.
      */
     void notePauses(PauseDetector pauses, Nodes nodes) {
         if (key != null && !hasOwnKey) {
@@ -406,7 +431,9 @@ final class Outgoing {
         Map<Broker, Optional<QueueAddress>> brokers = new LinkedHashMap<>();
         unanswered.forEach((broker, queue) -> brokers.put(broker, Optional.of(queue)));
         if (mayBeStored) {
-            // Other brokers can have another reference of the same burst, with the same key.
+            // A reference is searched for only at its own broker. Another broker can have another reference of the same
+            // burst, with the same key, which would be taken for this reference.
+            // (OutgoingTest#aReferenceIsSearchedForOnlyAtItsBroker)
             (onlyBroker == null ? all : List.of(onlyBroker))
                     .forEach(broker -> brokers.putIfAbsent(broker, Optional.empty()));
         }
@@ -419,8 +446,10 @@ final class Outgoing {
     }
 
     /**
-     * The time of a message with a key begins when it is the oldest one, so that a slow broker only slows its publisher. Its
-     * permit, and not its age, keeps it from following the messages of a later connection.
+     * The message is now the oldest of its sender. If it has a key, its time begins only now, so that a slow broker
+     * slows the publisher and fails no message. Other messages need the deadline, or they could be stored after the
+     * messages of the client's next connection. For a message with a key, the permit prevents that.
+     * See {@code OutgoingTest#theTimeOfAMessageWithAKeyBeginsWithItsFirstTurn}.
      */
     void beginTurn() {
         if (key != null && !hadTurn) {
@@ -430,8 +459,13 @@ final class Outgoing {
     }
 
     /**
-     * Ends the time of a withdrawn message as soon as no send of it can be on its way. The client's next gateway waits for
-     * that, because its search would miss such a send. It need not wait until this gateway reaches the broker again.
+     * Makes a withdrawn message late, as soon as no send of it can be on its way.
+     *
+     * <p>The client has moved, and its next gateway waits until this gateway has finished the message. If we gave up
+     * while a send is on its way, that gateway's search would miss the send, and the message would be stored twice.
+     * See {@code OutgoingTest#aWithdrawnMessageEndsOnlyWhenNoSendCanBeOnItsWay_MQTT_4_3_3_2}. If we kept trying, the
+     * client would wait until this gateway reaches the broker again.
+     * See {@code InterruptedWorkTest#aPublisherDoesNotWaitUntilItsFormerGatewayReachesTheBrokerAgain}.
      *
      * @param isHopeless whether all messages count as withdrawn: see {@link BrokerCalls#isHopeless}
      */
@@ -441,6 +475,8 @@ final class Outgoing {
                 && lastBroker.interruptedSends().connectionsEnded() != connectionsEnded) {
             interruptedNanos = host.nanos();
         }
+        // A message that was never sent ends only if no broker is reached. Otherwise the permit decides before its
+        // send. (OutgoingTest#aMessageThatWasNeverSentEndsAtOnceIfTheGatewayReachesNoBroker)
         boolean isOver =
                 lastBroker == null ? isHopeless : !mayBeOnItsWay() && (isHopeless || isWithdrawn.getAsBoolean());
         if (isOver) {
@@ -448,7 +484,10 @@ final class Outgoing {
         }
     }
 
-    /** A closed connection discards its unsent bytes, and the broker needs a moment to read the others. */
+    /**
+     * Whether an unanswered send can still be stored. It can while its connection is open. A closed connection discards
+     * its unsent bytes, and the broker needs a moment to read the bytes that it has received.
+     */
     private boolean mayBeOnItsWay() {
         return isUnanswered()
                 && (interruptedNanos == null || host.nanos() - interruptedNanos < InterruptedSends.READ_NANOS);

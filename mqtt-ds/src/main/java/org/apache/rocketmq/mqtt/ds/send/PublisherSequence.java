@@ -22,23 +22,30 @@ import org.apache.rocketmq.mqtt.ds.send.SharedBursts.Share;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the messages of one publisher to light queues in its order, across topics. A message waits until the earlier ones
- * are stored, and one of another topic also until the other gateways know of those that are not in their feeds: their
- * subscribers must not read it first. Messages that have gathered meanwhile are stored as one burst, perhaps a {@linkplain SharedBursts shared} one.
- * If the broker keeps the order of its requests, messages of one topic do not wait, but follow each other to their
- * {@link OrderedSender}.
+ * Adds the messages of one publisher to light queues in the order of publishing, across all topics [MQTT-4.6.0-5].
  *
- * <p>Lives while it has messages, or other gateways do not know of them. Its loop owns it.
+ * <p>A pump publishes A to one topic and then B to another. A broker may reorder parallel requests, so B waits until A
+ * is stored. If another gateway has subscribers for A, and A is not in that gateway's feed, B also waits until that
+ * gateway has confirmed the notice of A. Otherwise a subscriber of both topics could get B first.
+ *
+ * <p>Messages that gather during such a wait are stored as one burst, which may be {@linkplain SharedBursts shared}
+ * with other publishers. If the broker keeps the order of its requests, messages of one topic do not wait, but follow
+ * each other to their {@link OrderedSender}. A <i>step</i> is one message or one burst that is being stored.
+ *
+ * <p>The sequence lives while it has messages, or other gateways do not know of them. Its loop owns it.
  */
 final class PublisherSequence extends LoopWorkers.Worker<Publication> {
 
     /** A burst takes two requests after each other. */
     static final int SMALLEST_BURST = 3;
 
-    /** More messages leave little room for those of others. */
+    /** A publisher with more waiting messages gets its own burst: it would leave little room in a shared burst. */
     private static final int LARGEST_SHARE = Reference.MOST / 2;
 
-    /** A publisher that pauses so long does not wait for each acknowledgement, so a late one costs it nothing. */
+    /**
+     * A publisher that pauses so long does not wait for each PUBACK before it goes on, so a deferred write does not
+     * slow it.
+     */
     private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(5 * SharedBursts.DEFERRED_WAIT_MILLIS);
 
     private final ClientId publisher;
@@ -48,27 +55,35 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
     private final LoopWorkers<ClientId, Publication> workers;
     private final ArrayDeque<Publication> waiting = new ArrayDeque<>(2);
 
-    /** Messages and bursts that are being stored. */
+    /** The number of steps that are being stored. */
     private int storing;
 
     /** When the last step began. */
     private long stepAtNanos;
 
-    /** Null until a step has had several messages, or others have waited for it. */
+    /** Null until this publisher has had enough messages at once for a burst. */
     private @Nullable WindowRefill refill;
 
-    /** The sender of the messages that are being stored, if further ones may follow them. */
+    /** The sender of the messages that are being stored, if further messages may follow them without a wait. */
     private @Nullable SenderKey openSender;
 
     /** Null if the other gateways know of all stored messages. */
     private @Nullable CompletionStage<Void> knownToPeers;
 
-    /** The light queues of the messages that they do not know of; null if these differ. */
+    /**
+     * The light queues of the messages that other gateways may not know of yet; null if the messages have different
+     * queues.
+     */
     private @Nullable List<QueueName> lastQueues;
 
-    /** Whether a step is being started. Messages that fail at once call back meanwhile. */
+    /**
+     * Whether {@link #run} is on the stack. A message that fails at once can call it again, in the middle of a step.
+     */
     private boolean running;
-    /** Whether the first message may wait for those of other publishers, because its subscribers have it. */
+    /**
+     * Whether the write of the first message waits for other publishers. No subscriber needs that write: it was
+     * offered.
+     */
     private boolean isDeferred;
 
     PublisherSequence(
@@ -87,6 +102,9 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
 
     @Override
     void add(Publication publication) {
+        // This message has waited elsewhere, for example for routes, and an earlier message has failed meanwhile. The
+        // client will send both again. If we stored this message now, it would overtake the failed message.
+        // (StaleRoutesTest#messageThatWaitsForRoutesDoesNotOvertakeOneThatFailsMeanwhile_MQTT_4_6_0_5)
         if (publication.failIfWithdrawn()) {
             run();
             return;
@@ -97,18 +115,26 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
             refill.end();
             shared.runAfterInput(this);
         } else if (isAtFirstItem() && loop == senders.context().loops().main) {
-            run(); // no packets come with it
+            // The caller is no client's loop, so no further packets can join this message.
+            run();
         } else if (mayBeDeferred) {
             isDeferred = true;
             shared.defer(this);
         } else if (isDeferred) {
+            // This message was not offered, and must not wait behind the deferred message.
             endDeferral();
-        } else if (waiting.size() == 1) { // otherwise the step that takes the first one goes on
-            shared.runAfterInput(this); // the packets that came with it can join its burst
+        } else if (waiting.size() == 1) {
+            // Packets that the loop has read together with this message can join its burst. Later messages need no
+            // call: the run that takes the first message takes them too.
+            shared.runAfterInput(this);
         }
     }
 
-    /** Offers the message of a quiet publisher to the subscribers. True if its entry may be stored later. */
+    /**
+     * Gives the message of a quiet publisher to idle subscribers before it is stored. Returns true if no connected
+     * subscriber is left waiting, so that the write may be deferred.
+     * See {@code OffersTest#quietPublishersShareRequestsWhileTheirSubscribersDoNotWait}.
+     */
     private boolean offerToSubscribers(Publication publication) {
         PublishHistory history = publication.history();
         if (history == null) {
@@ -116,8 +142,13 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
         }
         Message message = publication.message();
         long now = senders.cluster().host().nanos();
-        // The connection's first message to a topic must be read: see PublishHistory.stored.
+        // Null for the connection's first message to a topic. The client may have sent an earlier message through
+        // another gateway, which has not announced it yet. Subscribers find that message only by reading the queue.
         String lastBroker = history.brokerIfQuiet(message.topic(), now - QUIET_NANOS, now);
+        // A sequence that has had an earlier message may not have announced it yet, and the offer would overtake it.
+        // (PublisherSequenceTest#noMessageIsOfferedWhileOtherGatewaysMayLackAnEarlierOne_MQTT_4_6_0_5) If the topic has
+        // moved to another broker, this message counts as a first message again.
+        // (PublisherSequenceTest#theFirstMessageAtAnotherBrokerIsNotOffered_MQTT_4_6_0_5)
         Destination destination = lastBroker != null && isAtFirstItem() ? shared.destinationOf(publication) : null;
         if (destination == null
                 || !destination.broker().name().equals(lastBroker)
@@ -125,13 +156,15 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
             return false;
         }
         Runnable hurry = () -> loop.post(this::endDeferral);
-        history.offered(hurry); // first, so that the publisher's session knows of it before any answer
+        // Before the offer: a subscriber may answer at once, and the publisher's session must then know that it holds
+        // the answer back until the PUBACK, and how to hurry the write.
+        history.offered(hurry);
         return senders.offers()
                         .offer(message, publication.queues(), destination.broker(), now, hurry, publication.done())
                 == Awaited.BY_NOBODY;
     }
 
-    /** A message that no subscriber has waited for goes on like any other. */
+    /** Lets a deferred message go on like any other: a session waits for it, or no shared burst has come about. */
     void endDeferral() {
         if (isDeferred && !waiting.isEmpty()) {
             shared.runAfterInput(this);
@@ -152,11 +185,15 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
         List<Publication> messages = List.copyOf(waiting);
         Destination destination = mayStore(messages) ? shared.destinationOf(messages.get(0)) : null;
         for (int i = 1; i < messages.size() && destination != null; i++) {
+            // A share is taken as a whole, so all its messages need the same parent topic and broker.
             destination = destination.equals(shared.destinationOf(messages.get(i))) ? destination : null;
         }
         return destination == null ? null : new Share(this, destination, messages);
     }
 
+    /**
+     * The same waits as in {@link #start}: a shared burst must not overtake this publisher's earlier messages either.
+     */
     private boolean mayStore(List<Publication> share) {
         return storing == 0 && !awaitsRefill() && (knownToPeers == null || haveLastQueues(share));
     }
@@ -185,6 +222,9 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
             hasStarted = start(waiting.getFirst());
         }
         running = false;
+        // The sequence outlives its last message until the other gateways have confirmed their notices. A new sequence
+        // would know nothing of these notices, and would store the next message at once.
+        // (PublisherSequenceTest#aMessageForOtherQueuesWaitsUntilOtherGatewaysKnowTheEarlierOne_MQTT_4_6_0_5)
         if (waiting.isEmpty() && storing == 0 && knownToPeers == null) {
             workers.release(publisher, this);
         }
@@ -192,6 +232,8 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
 
     /** Starts to store the first message, alone or in a burst. False if it has to wait. */
     private boolean start(Publication next) {
+        // The message enters no light queue, so no subscriber can see it out of order. Its OrderedSender keeps the
+        // order of its topic for RocketMQ's consumers.
         if (!next.hasSubscribers()) {
             waiting.removeFirst();
             senders.store(next).whenComplete((stored, fault) -> next.finish(fault));
@@ -205,6 +247,8 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
             store(waiting.removeFirst());
             return true;
         }
+        // mustWait() has looked only at the first message. Later messages of the burst may be for other queues.
+        // (PublisherSequenceTest#aBurstWaitsForOtherGatewaysIfALaterMessageIsForOtherQueues_MQTT_4_6_0_5)
         if (knownToPeers != null && !haveLastQueues(burst)) {
             return false;
         }
@@ -228,7 +272,10 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
         }
     }
 
-    /** Such messages need not wait for other gateways: the light queues themselves keep their order. */
+    /**
+     * Whether messages go to the same light queues as the messages whose notices are not confirmed. They need not wait
+     * for that confirmation: a gateway that reads them finds the earlier messages before them in the same queue.
+     */
     private boolean haveLastQueues(List<Publication> burst) {
         for (Publication each : burst) {
             if (!each.queues().equals(lastQueues)) {
@@ -238,13 +285,24 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
         return true;
     }
 
+    /**
+     * While a step is being stored, only a message for the same {@link OrderedSender} may follow, because only that
+     * sender keeps the order. See {@code PublisherOrderTest#keepsTheOrderAcrossTopicsAtEveryGateway_MQTT_4_6_0_5}.
+     *
+     * <p>If the broker may reorder requests, that sender would need one round trip for each message. The messages then
+     * wait here too, and become a burst.
+     * See {@code PublisherOrderTest#storesTheMessagesOfOneTopicInBurstsIfTheBrokerMayChangeTheirOrder_MQTT_4_6_0_5}.
+     *
+     * <p>After the step, a message for other queues waits for the other gateways, as the class comment explains.
+     * See {@code PublisherSequenceTest#aMessageForOtherQueuesWaitsUntilOtherGatewaysKnowTheEarlierOne_MQTT_4_6_0_5}.
+     */
     private boolean mustWait(Publication next) {
         return storing > 0
                 ? !next.original().sender().equals(openSender) || senders.prefersBurst(next)
                 : knownToPeers != null && !next.queues().equals(lastQueues);
     }
 
-    /** The first messages, if they are many enough and would need several round trips; otherwise none. */
+    /** The first waiting messages, if a burst stores them in fewer round trips than single sends; otherwise none. */
     private List<Publication> burst() {
         if (waiting.size() < SMALLEST_BURST) {
             return List.of();
@@ -253,6 +311,8 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
         Set<TopicName> topics = new HashSet<>();
         BurstSize size = new BurstSize();
         for (Publication each : waiting) {
+            // A message that an earlier attempt may have stored ends the burst. It goes alone, because only the search
+            // shows whether its light queues still lack it.
             if (!size.add(each)
                     || each.fitsNoBurst()
                     || each.original().outgoing().mayBeStored()) {
@@ -274,7 +334,9 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
     }
 
     private void store(Publication next) {
-        // The search for a repeated message may end with a copy, which later messages must not overtake.
+        // A repeated message may be found without its light queues, which then get a copy from another sender. A later
+        // message that followed it into this sender would be stored before that copy.
+        // (DroppedEntriesTest#theNextMessageWaitsForTheCopyOfOneWhoseBurstHasNoReference_MQTT_4_6_0_5)
         openSender = next.original().outgoing().mayBeStored()
                 ? null
                 : next.original().sender();
@@ -291,8 +353,11 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
     }
 
     /**
-     * @param fault of a message that the client sends again on its next connection. The waiting ones must not overtake it,
-     *     and those of QoS 0 must not follow the messages of that connection [MQTT-4.6.0-5]
+     * A step has ended.
+     *
+     * @param fault not null if the client will send a message of this step again on its next connection. All waiting
+     *     messages then fail too [MQTT-4.6.0-5]: at QoS 1 and 2 they would overtake the repeated message, and at QoS 0
+     *     they could be stored after newer messages of the next connection
      */
     private void stored(List<Publication> step, @Nullable Throwable fault) {
         CompletionStage<Void> known = senders.arrivals().whenKnownToPeers(queuesOf(step));
@@ -331,6 +396,8 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
     }
 
     private void peersAnswered(CompletionStage<Void> known) {
+        // A later step may have sent further notices meanwhile. The answer to the earlier notices must not end that
+        // wait. (PublisherSequenceTest#theConfirmationOfAnEarlierMessageDoesNotEndTheWaitForALaterOne_MQTT_4_6_0_5)
         knownToPeers = knownToPeers == known ? null : knownToPeers;
         run();
     }

@@ -34,9 +34,10 @@ import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages of one publisher and topic once, and reads the responses. Each attempt chooses the broker anew; a
- * message with a key is searched for first, if a broker may have stored it. A failed attempt has the category RETRY if
- * the message can be sent again. Attempts start on the loop of their {@link OrderedSender}.
+ * Makes single attempts to store the messages of one publisher and topic, and reads the responses. Each attempt chooses
+ * the broker anew. If a broker may have stored a message with a key, the attempt searches for the key first. A failed
+ * attempt has the category RETRY if the message can be sent again. Attempts start on the loop of their
+ * {@link OrderedSender}.
  */
 record SendAttempts(SenderKey key, SendContext context) {
 
@@ -73,7 +74,9 @@ record SendAttempts(SenderKey key, SendContext context) {
         return queue;
     }
 
-    /** Starts the search for a message that may be stored already, before it is the oldest one. */
+    /**
+     * Starts the search for a message that may be stored already, while the message still waits for earlier messages.
+     */
     void searchEarly(Outgoing message) {
         String sought = message.key;
         if (sought == null || message.onlyBroker() != null) {
@@ -92,7 +95,10 @@ record SendAttempts(SenderKey key, SendContext context) {
         }
     }
 
-    /** Otherwise a publisher's new topics would be created one after another. A message learns of a failure at its turn. */
+    /**
+     * Starts to look up or create the RocketMQ topic, so that a publisher's new topics are not created one after
+     * another. A failure is ignored here: {@link #queuesFor} asks again before the message is sent.
+     */
     void lookUpEarly() {
         if (context.topics().known(key.parent()) == null) {
             CompletionStage<TopicQueues> unused = context.topics().resolve(key.parent());
@@ -107,8 +113,11 @@ record SendAttempts(SenderKey key, SendContext context) {
     }
 
     /**
-     * Whether other messages of the same kind can be in flight together with this one: in one batch if they have no
-     * light queues, and otherwise if the broker handles one request after the other.
+     * Whether later messages can be in flight together with this message. Messages without light queues share a batch,
+     * which a broker stores in order. Brokers ignore light queues in a batch, so other messages need a request each,
+     * and a broker with several send threads could store them in any order.
+     * See {@code MessagesInFlightTest#sendsOneAtATimeToABrokerWithSeveralThreads_MQTT_4_6_0_5}. The other conditions
+     * repeat the checks of {@link #start}, which a flight of several messages does not pass through.
      */
     boolean canLead(Outgoing message, QueueAddress home) {
         if (!canFollow(message, home)) {
@@ -145,7 +154,12 @@ record SendAttempts(SenderKey key, SendContext context) {
         return context.placement().isPrepared(home.broker(), message.properties) && !needsConnection(message, home);
     }
 
-    /** A connection can take seconds, in which the permit of a message with a key can end. */
+    /**
+     * A message with a key is sent only on an open connection. Opening a connection can take seconds. Meanwhile the
+     * client can move to another gateway, which searches for the message, finds nothing and stores it. Our send would
+     * then be a second copy. So we connect first, and ask for the permit afterwards.
+     * See {@code RepeatedMessagesTest#asksForThePermitOnlyWhenTheConnectionIsOpen_MQTT_4_3_3_2}.
+     */
     private boolean needsConnection(Outgoing message, QueueAddress home) {
         return message.key != null && !context.calls().sends().isConnected(home.broker());
     }
@@ -158,6 +172,7 @@ record SendAttempts(SenderKey key, SendContext context) {
     /** The queue to which a message can be sent together with the oldest one of its sender; null if it has to wait. */
     @Nullable
     QueueAddress homeBehind(Outgoing oldest, QueueAddress homeOfOldest, Outgoing message) {
+        // One of the two would go in a batch and the other in its own request, and these have no common order.
         if (message.needsLightQueues() != oldest.needsLightQueues()) {
             return null;
         }
@@ -189,19 +204,24 @@ record SendAttempts(SenderKey key, SendContext context) {
         if (home == null) {
             return noWritableQueue();
         }
+        // The last flight has stored this message behind a message that failed. Only its acknowledgement was due.
         Stored early = message.storedEarly();
         if (early != null) {
             return CompletableFuture.completedStage(early);
         }
+        // Its send in the last flight may have been stored. OrderedSender.onFailure drops it.
+        // (MessagesInFlightTest#doesNotRepeatAQos0MessageThatMayBeStoredBehindARefusedOne_MQTT_4_3_1_1)
         if (message.isAtMostOnce && message.isUnanswered()) {
             return retry("topic " + key.parent() + ": a message of QoS 0 may be stored already");
         }
+        // In the next two cases the broker would confirm the message, but no subscriber would get it.
         if (message.needsLightQueues() && !home.broker().capabilities().hasLightQueues()) {
             return noLightQueues(home.broker());
         }
         if (message.needsLightQueues() && !context.topics().hasLightQueues(key.parent())) {
             return retry("topic " + key.parent() + ": turned out to have no light queues");
         }
+        // The message needs a bucket, and some gateway may not read buckets yet. Its subscribers would miss it.
         if (message.needsLightQueues() && context.placement().beginBucketsIfDue(home.broker())) {
             message.awaitsBuckets = true;
             return retry("topic " + key.parent() + ": the gateways are just beginning to use buckets");
@@ -216,12 +236,16 @@ record SendAttempts(SenderKey key, SendContext context) {
         return search.result()
                 .thenComposeAsync(
                         stored -> {
+                            // An early search has found the message, and a new log generation has begun while the
+                            // message waited. The new log may lack it, so an acknowledgement could lose it.
                             if (stored.filter(Stored::isLost).isPresent()) {
                                 return retry(
                                         "topic " + key.parent() + ": a broker has lost the message since the search");
                             }
                             if (stored.isPresent()) {
-                                // While the master is away, only a slave can have answered.
+                                // With awaitSlave, a found message needs no wait if the answer proves that a slave has
+                                // it: the master is away, so a slave has answered, or the broker shows only copied
+                                // messages. (FailoverTest#waitsForNoSlaveOfDLedgerIfTheMessageIsFound)
                                 Broker at = stored.get().broker();
                                 return acknowledged(
                                                 message,
@@ -233,13 +257,20 @@ record SendAttempts(SenderKey key, SendContext context) {
                             }
                             QueueAddress next = afterSearch(message, queues, home);
                             message.notFound(search.startedAt());
+                            // A search at a busy broker can outlast the deadline. If that time counted, the client
+                            // would repeat the message, and each repeat would be late after its search.
                             message.ignoreTimeSince(waitsSince);
                             return sendAlone(message, next);
                         },
                         context.loops().ofCaller());
     }
 
-    /** Readers skip a late send only if the same broker has both. It has just answered, even if it is still left out. */
+    /**
+     * Where to send a message that the search has not found. A send on a connection that has ended can still reach its
+     * broker later. Readers skip such a late copy only if the same broker has both copies. So the message goes to that
+     * broker again, which has just answered the search, even if other messages still avoid it.
+     * See {@code BrokerFailuresTest#subscribersGetALateSendOnceWithTwoBrokers}.
+     */
     private static QueueAddress afterSearch(Outgoing message, TopicQueues queues, QueueAddress home) {
         QueueAddress first = message.interruptedAt();
         return first != null
@@ -254,6 +285,7 @@ record SendAttempts(SenderKey key, SendContext context) {
         long now = context.pauses().now();
         Map<Broker, Optional<QueueAddress>> brokers =
                 message.possibleBrokers(possibleBrokers(queues, home.broker()).keySet());
+        // If only our own send is in doubt, its topic and the earliest possible log position are known.
         return new Search(
                 now,
                 message.mayBeStored()
@@ -262,6 +294,11 @@ record SendAttempts(SenderKey key, SendContext context) {
                                 .find(queues, brokers, home.topic(), hash(), sought, message.sentSince()));
     }
 
+    /**
+     * Messages go to the default topic until their first level has its own RocketMQ topic. The gateway of the earlier
+     * attempt may have seen the other state, so both topics are searched.
+     * See {@code MissingTopicsTest#findsARepeatedMessageInTheDefaultTopicAndInItsOwn_MQTT_4_3_3_2}.
+     */
     private CompletionStage<Optional<Stored>> findInBothTopics(
             TopicQueues queues, QueueAddress home, Map<Broker, Optional<QueueAddress>> brokers, String sought) {
         CompletionStage<Optional<Stored>> here = findIn(home.topic(), queues, brokers, sought);
@@ -295,7 +332,10 @@ record SendAttempts(SenderKey key, SendContext context) {
         return resolved.thenCompose(queues -> findIn(key.parent(), queues, possibleBrokers(queues, likeliest), sought));
     }
 
-    /** All brokers, including new and absent ones: the topic's route may be outdated. No queue is known for them. */
+    /**
+     * All brokers that another gateway may have sent the message to. This includes brokers that are new or away, which
+     * the topic's route may lack. Their consume queues are not known.
+     */
     private Map<Broker, Optional<QueueAddress>> possibleBrokers(TopicQueues queues, Broker likeliest) {
         Map<Broker, Optional<QueueAddress>> brokers = new LinkedHashMap<>();
         brokers.put(likeliest, Optional.empty());
@@ -328,15 +368,22 @@ record SendAttempts(SenderKey key, SendContext context) {
                         context.loops().ofCaller());
     }
 
+    /** The last checks before the send. A search or a new connection may have taken seconds since the attempt began. */
     private CompletionStage<Stored> sendIfAllowed(Outgoing message, QueueAddress home) {
-        if (message.isLate()) { // the requests before it took too long
+        if (message.isLate()) {
             return CompletableFuture.failedStage(late());
         }
         message.notePauses(context.pauses(), context.nodes());
+        // The client may have moved meanwhile, and its new gateway may have stored the message. The next attempt
+        // searches again.
+        // (RepeatedMessagesTest#searchesAgainIfTheProcessWasPausedBetweenTheSearchAndTheSend_MQTT_4_3_3_2)
         if (message.keyToFind() != null) {
             return retry("topic " + key.parent()
                     + ": this gateway was paused, or its lease is in doubt, since the last check");
         }
+        // The client's connection has ended, or the lease for a will. The next gateway may have searched already, so
+        // this send would be a second copy. At QoS 0 it would follow newer messages.
+        // (PublisherOrderTest#dropsAMessageOfQos0ThatTheNextConnectionOvertakesWhileItWaits)
         if (!message.permit.getAsBoolean()) {
             return CompletableFuture.failedStage(new GatewayException(
                     Category.UNWANTED, "topic " + key.parent() + ": another gateway may store the message now"));
@@ -375,8 +422,9 @@ record SendAttempts(SenderKey key, SendContext context) {
     }
 
     /**
-     * A message with a key does not wait for earlier requests: if this process was paused meanwhile, another gateway may
-     * have stored it.
+     * A batch may wait for earlier requests, unless it has a message with a key. Its permit was checked just now. If
+     * the process were paused during the wait, another gateway could store the message, and the batch would store it
+     * again.
      */
     private CompletionStage<List<SendResponse>> sendBatch(
             List<Outgoing> messages, List<Content> contents, QueueAddress home) {
@@ -395,6 +443,7 @@ record SendAttempts(SenderKey key, SendContext context) {
                     boolean unknown = fault == null
                             ? response.result().stored() == IsStored.UNKNOWN
                             : !BrokerCalls.wasNotSent(fault);
+                    // The broker may have stored the message, so the next attempt must search or give up first.
                     if (unknown) {
                         message.unanswered(home);
                     }
@@ -405,7 +454,8 @@ record SendAttempts(SenderKey key, SendContext context) {
                     }
                     if (message.needsLightQueues()
                             && !home.broker().capabilities().hasLightQueues()) {
-                        return noLightQueues(home.broker()); // it has just restarted without them
+                        // The broker has restarted without light queues during the send. Subscribers lack the message.
+                        return noLightQueues(home.broker());
                     }
                     if (isUnconfirmed(message, home.broker(), response)) {
                         message.unanswered(home);
@@ -431,7 +481,12 @@ record SendAttempts(SenderKey key, SendContext context) {
                 });
     }
 
-    /** A controller may elect a slave that lacks such a message, and the master does not deliver it yet. */
+    /**
+     * The master has stored the message, but its slaves have not confirmed it in time. The master does not deliver such
+     * a message yet, and a controller may elect a slave that lacks it. So the send counts as unanswered. QoS 0 may be
+     * lost, and with {@code awaitSlave}, {@link #acknowledged} waits for the slave.
+     * See {@code FailoverTest#doesNotAcknowledgeWhatTheSlavesOfAControllerHaveNotConfirmed}.
+     */
     private boolean isUnconfirmed(Outgoing message, Broker broker, SendResponse response) {
         return response.result() == SendResult.STORED_SLAVE_LATE
                 && broker.capabilities().indexesAfterSlaves()
@@ -450,6 +505,8 @@ record SendAttempts(SenderKey key, SendContext context) {
                 .await(stored.broker(), stored.position(), message.needsSlave())
                 .handle((done, lost) -> {
                     if (lost != null) {
+                        // The master has gone before a slave confirmed the message. The next master may have it or not,
+                        // so the next attempt must search first.
                         if (stored.broker().equals(home.broker())) {
                             message.unanswered(home);
                         }
@@ -461,6 +518,8 @@ record SendAttempts(SenderKey key, SendContext context) {
 
     private CompletionStage<Stored> notStored(Outgoing message, QueueAddress home, SendResponse response) {
         GatewayException fault = fault(message, home, response);
+        // The broker's log has the message, but its light queues do not yet. See DroppedEntries.keyToFind.
+        // (BrokerFailuresTest#aMessageThatWaitsInAStalledIndexIsNotStoredAgain)
         message.unindexedAt = response.isUnindexed() ? home.broker() : null;
         if (response.result() == SendResult.BATCH_REFUSED) {
             message.refusedInBatch();
@@ -485,7 +544,8 @@ record SendAttempts(SenderKey key, SendContext context) {
                     "message of " + size + " bytes (expected: at most " + (limit > 0 ? limit + ", " : "")
                             + "the maxMessageSize of " + home.broker() + ", with its properties)");
         }
-        // A reference cannot go to another broker or leave a queue out, but the copies of its messages can.
+        // A reference is bound to its broker and names all its queues, so at the broker's quota it would fail until its
+        // deadline. It fails at once, and each of its messages gets a copy that waits only for its own queues.
         boolean isFinal = response.result().again() == Again.NO
                 || (response.result() == SendResult.NO_MORE_LIGHT_QUEUES && message.onlyBroker() != null);
         return new GatewayException(
@@ -514,7 +574,7 @@ record SendAttempts(SenderKey key, SendContext context) {
         return CompletableFuture.failedStage(new GatewayException(Category.RETRY, reason));
     }
 
-    /** Counts the message if its preferred broker was unavailable. */
+    /** Counts the message if the hash would have chosen another broker, which takes no messages at present. */
     private void countIfElsewhere(Broker stored) {
         for (Broker broker : context.possible().get()) {
             if (!broker.takesMessages()

@@ -18,8 +18,9 @@ import org.apache.rocketmq.mqtt.ds.internal.OwnerLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the {@link Layout}, and holds new messages while it changes, so that each message is stored and announced with one
- * layout. The held ones have reserved their memory. Thread-safe; one thread at a time holds and releases.
+ * Has the {@link Layout}, and holds new messages while the layout changes. A topic can move to another broker with that
+ * change, so a message with the new layout could otherwise overtake a message with the old one. Held messages have
+ * reserved their memory. Thread-safe; one thread at a time holds and releases.
  */
 final class SendBarrier implements LayoutSwitch {
 
@@ -36,7 +37,7 @@ final class SendBarrier implements LayoutSwitch {
 
     private record Work(CompletableFuture<?> done, Runnable start) {}
 
-    /** The held work that one loop will start. It ends when it is empty. Guarded by the barrier. */
+    /** The held work that one loop will start. The lane ends when it is empty. Guarded by the barrier. */
     private static final class Lane {
 
         final OwnerLoop loop;
@@ -68,7 +69,11 @@ final class SendBarrier implements LayoutSwitch {
      * @param done completes at the end of the work; fails if {@code start} throws
      */
     void enter(@Nullable ClientId publisher, CompletableFuture<?> done, Runnable start) {
-        running.incrementAndGet(); // first, so that a hold that begins now waits for it
+        // Count first, and look for a hold afterwards. hold() does both in the other order. So a hold that begins now
+        // either waits for this work, or this work sees the hold.
+        running.incrementAndGet();
+        // After a release, the lanes start their work in later tasks of their loops. Until then new work queues behind
+        // it, or it would overtake held work. (SendBarrierTest#heldWorkStartsWithTheNextLayoutAndIsNotOvertaken)
         if ((finished != null || !lanes.isEmpty()) && addIfHeld(publisher, new Work(done, start))) {
             leave();
         } else {
@@ -90,7 +95,10 @@ final class SendBarrier implements LayoutSwitch {
         return lane.held.add(work);
     }
 
-    /** A publisher stays in its lane, even if it calls from another loop. */
+    /**
+     * A client can reconnect on another loop during a hold. Its work stays in its first lane, because two lanes start
+     * in any order. See {@code SendBarrierTest#heldWorkStartsOnTheLoopOfItsPublishersFirstCall}.
+     */
     private @Nullable Lane laneOf(@Nullable ClientId publisher, OwnerLoop loop) {
         Lane ofLoop = null;
         for (Lane lane : lanes) {
@@ -119,6 +127,7 @@ final class SendBarrier implements LayoutSwitch {
 
     private void signalIfIdle() {
         CompletableFuture<Void> awaited = finished;
+        // The count is read again: work may have entered between the last leave() and the start of the hold.
         if (awaited != null && running.get() == 0) {
             awaited.complete(null);
         }
@@ -168,7 +177,10 @@ final class SendBarrier implements LayoutSwitch {
         });
     }
 
-    /** Takes nothing if the next hold has begun. */
+    /**
+     * Takes nothing if the next hold has begun before the lane's task ran. That hold has not counted this work, so the
+     * layout would change while the work runs. See {@code SendBarrierTest#theNextHoldKeepsWorkThatHasNotStarted}.
+     */
     private synchronized List<Work> take(Lane lane) {
         if (finished != null) {
             return List.of();
@@ -179,6 +191,7 @@ final class SendBarrier implements LayoutSwitch {
         return due;
     }
 
+    /** Closes the lane if it is empty. Returns true if it has got further work meanwhile, which may start now. */
     private synchronized boolean closeOrContinue(Lane lane) {
         if (lane.held.isEmpty()) {
             lanes.remove(lane);

@@ -82,8 +82,9 @@ record Senders(
     }
 
     /**
-     * The one copy that replaces the reference to a message. Its key does not name the queues, so that a search finds it
-     * after the subscriptions have changed [MQTT-4.3.3-2].
+     * The one copy that replaces the reference to a message. Its key does not name the queues. If the subscriptions
+     * changed before the client repeats the message, the search would look for another key, and store a second copy
+     * [MQTT-4.3.3-2]. See {@code DroppedEntriesTest#findsTheCopyOfABurstAfterTheSubscriptionsHaveChanged_MQTT_4_3_3_2}.
      */
     Send prepareCopyOfBurst(Publication publication, @Nullable Once deduplication) {
         List<QueueName> queues = publication.original().queues();
@@ -133,7 +134,9 @@ record Senders(
         }
     }
 
-    /** Whether the broker takes only one such message at a time, but many in a burst. */
+    /**
+     * Whether the message's broker may reorder requests, so that it takes such messages one at a time or in a burst.
+     */
     boolean prefersBurst(Publication publication) {
         Send send = publication.original();
         return publication.allowsReference()
@@ -170,8 +173,10 @@ record Senders(
     }
 
     /**
-     * Stores a copy for those queues of a message whose entries the broker has dropped. Its key does not name them, since
-     * the subscriptions may have changed when the message is repeated again.
+     * A search has found the message, but the broker has dropped its entries in some light queues. Stores a copy for
+     * these queues. The copy's key does not name them, because the subscriptions may have changed when the client
+     * repeats the message once more.
+     * See {@code DroppedEntriesTest#onlyTheQueueThatLacksItGetsACopyAlsoIfTheFirstCopyIsDropped}.
      */
     CompletionStage<Void> replaceEntries(Publication publication, Send send, Set<String> lacking) {
         List<QueueName> queues = send.queues().stream()
@@ -184,7 +189,8 @@ record Senders(
         Outgoing found = send.outgoing();
         LOG.warn("topic={} a broker has dropped the message from {}, which get a copy", message.topic(), queues);
         Once once = found.key == null ? null : new Once(found.key + "/dropped", true, found.permit);
-        // The sender of the found message waits for the copy, so the copy needs a sender of its own.
+        // The sender of the found message waits for the copy. If that message is a copy itself, the new copy would
+        // queue behind it in the same sender, and neither would go on. So the copy gets its own sender.
         SenderKey alone = new SenderKey(
                 settings.dispatchTopicFor(message.topic()),
                 new TopicName(cluster.calls().newKey()),
@@ -205,7 +211,9 @@ record Senders(
         }
         CompletionStage<Stored> answered = submit(send.sender(), send.outgoing())
                 .whenComplete((stored, fault) -> {
-                    // A subscriber could get an earlier copy after later messages.
+                    // If a queue may have an earlier copy, subscribers must read it in its place. With this send from
+                    // memory, they could get the earlier copy after later messages.
+                    // (RepeatedMessagesTest#aMessageThatMayBeStoredTwiceDoesNotComeFromMemory_MQTT_4_6_0_5)
                     boolean mustBeRead = isReplacement || send.outgoing().mayHaveCopy() || publication.hasCopies();
                     Content content = noteInHistory(publication, mustBeRead ? null : stored)
                             ? new Content(publication.message(), OWN_STREAM)
@@ -216,7 +224,9 @@ record Senders(
                             offers.stored(publication.message(), stored.broker(), position, Part.WHOLE.number());
                         }
                         announce(send.queues(), stored, position, content);
-                    } else if (GatewayException.of(fault).category() == Category.RETRY) { // a broker may have stored it
+                    } else if (GatewayException.of(fault).category() == Category.RETRY) {
+                        // Some broker may have stored the message although the send has failed. Readers look.
+                        // (RepeatedMessagesTest#readersLookForAMessageWhoseSendHasFailed)
                         cluster.brokers().forEach(each -> announce(send.queues(), each, ArrivalListener.UNKNOWN, null));
                     }
                 });
@@ -226,13 +236,21 @@ record Senders(
                         stored -> isOfOtherSender(send, stored) ? announceFound(send, stored) : answered);
     }
 
-    /** After the end of the permit, the search for an own send without an answer can find that of the next gateway. */
+    /**
+     * Whether a search has found the send of another gateway. That can happen for a repeated message. It can also
+     * happen after the permit has ended: we search for our own unanswered send, and find the send of the client's next
+     * gateway. See {@code DroppedEntriesTest#aLateGatewayAnnouncesOnlyTheQueuesThatTheNextOneHasChosen}.
+     */
     private static boolean isOfOtherSender(Send send, Stored stored) {
         return stored.wasFound()
                 && (send.outgoing().mayBeStored() || !send.outgoing().permit.getAsBoolean());
     }
 
-    /** It may be in other queues than it would be now, or in none. Readers would wait for an entry that never comes. */
+    /**
+     * The other gateway chose the light queues from the routes of its time, so the message may be missing in queues
+     * that match now. A reader that is told a position waits for that entry, and holds back its subscribers' other
+     * queues. So only the queues that the stored message names get its position.
+     */
     private CompletionStage<Stored> announceFound(Send send, Stored stored) {
         return stored.read(context.calls()).handle((found, fault) -> {
             if (fault != null) {
@@ -251,7 +269,11 @@ record Senders(
         });
     }
 
-    /** The search for a copy misses an earlier one if the subscriptions have changed since, so readers look for that. */
+    /**
+     * A copy's key can name its queues. If the subscriptions have changed since an earlier attempt, the search misses
+     * that attempt's copy. So all copies carry the key of the original, and readers look for it from the start of the
+     * log. See {@code DroppedEntriesTest#readersCanSkipASecondCopyDuringAnUpgrade_MQTT_4_3_3_2}.
+     */
     private static Outgoing.Identity identityOf(Publication publication, Send send) {
         Outgoing original = publication.original().outgoing();
         Outgoing.Identity identity = original.identity();
@@ -264,7 +286,8 @@ record Senders(
     }
 
     /**
-     * Whether subscribers can get the message before they could read it.
+     * Notes the result of a send in the {@link PublishHistory} of its connection; to be called once for each send.
+     * Returns whether subscribers may get the message from memory, before they could read it.
      *
      * @param stored null if storing failed, or if subscribers have to read the message in any case
      */
@@ -275,6 +298,8 @@ record Senders(
             return false;
         }
         if (stored == null || stored.position() == ArrivalListener.UNKNOWN) {
+            // The queue may have this message at an unknown place. The next message must be read too, or it could
+            // overtake it.
             history.failed(message.topic());
             return false;
         }

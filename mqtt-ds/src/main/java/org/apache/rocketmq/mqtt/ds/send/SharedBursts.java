@@ -18,9 +18,10 @@ import org.apache.rocketmq.mqtt.ds.internal.OwnerLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the publishers that got messages in one turn of an event loop. If there are many, they share bursts: a request
- * costs a broker several times as much as a message in a batch. At a high rate they {@linkplain Gathering wait} for
- * each other, and for the broker's answer to the last bursts. Any thread; each loop owns its publishers.
+ * Lets the publishers of one event loop share bursts, because a request costs a broker several times as much as a
+ * message in a batch. The publishers that got messages in one turn of the loop start together. At a high rate they also
+ * {@linkplain Gathering wait} for further publishers, and for the broker's answer to the last bursts. Any thread; each
+ * loop owns its publishers.
  */
 final class SharedBursts {
 
@@ -39,7 +40,10 @@ final class SharedBursts {
     private final Map<OwnerLoop, Ready> ready = new ConcurrentHashMap<>();
     private final Map<OwnerLoop, Ready> deferred = new ConcurrentHashMap<>();
 
-    /** A topic or broker that cannot store must not hold back the messages for others. */
+    /**
+     * Only messages for the same topic and broker share a burst. A burst waits for all its messages, so a topic or
+     * broker that cannot store would hold back the messages for others.
+     */
     record Destination(String parent, Broker broker) {}
 
     /** All waiting messages of a publisher. */
@@ -62,7 +66,7 @@ final class SharedBursts {
                 .add(sequence);
     }
 
-    /** Like {@link #runAfterInput}, with a longer wait for a full burst. That method can end the wait. */
+    /** Like {@link #runAfterInput}, with a longer wait for a full burst. A later call of that method ends the wait. */
     void defer(PublisherSequence sequence) {
         deferred.computeIfAbsent(
                         sequence.loop,
@@ -84,10 +88,13 @@ final class SharedBursts {
         private boolean isWaiting;
         private boolean hasWaited;
 
-        /** Whether bursts have begun, of which none is stored yet. A busy broker gets fewer and fuller ones this way. */
+        /**
+         * Whether bursts have begun and none is stored yet. The next start waits, so a busy broker gets fewer and
+         * fuller bursts.
+         */
         private boolean isStoring;
 
-        /** Makes the timers and answers of an earlier start void. */
+        /** Counts the calls of {@link #start}, so that the timers and answers of an earlier start have no effect. */
         private long starts;
 
         Ready(OwnerLoop loop, long longestWaitMillis, int enough, Consumer<PublisherSequence> withoutBurst) {
@@ -146,10 +153,12 @@ final class SharedBursts {
             Runnable stored = beforeNextStart(() -> isStoring = false);
             isStoring = share(all, haveGathered ? FEWEST_AFTER_WAIT : FEWEST_MESSAGES, () -> loop.post(stored));
             if (isStoring) {
-                loop.postAfter(DEFERRED_WAIT_MILLIS, stored); // a broker that hangs must not hold back other messages
+                // If the broker of these bursts hangs, the loop's messages for other brokers must still go on.
+                loop.postAfter(DEFERRED_WAIT_MILLIS, stored);
             } else if (haveGathered) {
                 gathering.waitedInVain();
             }
+            // Sequences whose messages a burst has taken have nothing left to start.
             all.forEach(withoutBurst);
         }
     }
@@ -160,6 +169,8 @@ final class SharedBursts {
      * @param afterEach runs on the loop when a burst has ended
      */
     private boolean share(Set<PublisherSequence> sequences, int fewest, Runnable afterEach) {
+        // A burst costs two round trips, which few messages do not repay.
+        // (SharedBurstsTest#storeTheirMessagesAloneIfThereAreFew)
         if (sequences.size() < 2 || count(sequences) < fewest) {
             return false;
         }
@@ -197,6 +208,7 @@ final class SharedBursts {
                 burst = new ArrayList<>();
                 size = new BurstSize();
                 if (!size.addAll(share.messages())) {
+                    // This share fits no burst as a whole. Its sequence keeps it, and stores it in parts.
                     size = new BurstSize();
                     continue;
                 }
@@ -228,13 +240,17 @@ final class SharedBursts {
     @Nullable
     Destination destinationOf(Publication publication) {
         Publication.Send send = publication.original();
+        // A message with a key goes alone. A reference is stored only while all its messages have their permits, so the
+        // end of one client's connection would fail the reference for all publishers.
+        // (SharedBurstsTest#storeMessagesWithAKeyAlone)
         if (!publication.hasSubscribers()
                 || publication.fitsNoBurst()
-                || publication.deduplication() != null // its permit would decide about the whole reference
+                || publication.deduplication() != null
                 || publication.weight() > BurstSize.MOST_BYTES_OF_SMALL_MESSAGE) {
             return null;
         }
         Broker broker = new SendAttempts(send.sender(), senders.context()).brokerForBatch(send.outgoing());
+        // At its quota, a broker refuses the whole reference if one message needs a new light queue.
         return broker == null || broker.hasReachedQuota()
                 ? null
                 : new Destination(

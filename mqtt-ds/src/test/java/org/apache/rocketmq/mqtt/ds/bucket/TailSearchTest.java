@@ -1,30 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.bucket;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static java.util.concurrent.TimeUnit.SECONDS;
-import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
-import org.apache.rocketmq.mqtt.common.model.KnownEntry;
-import org.apache.rocketmq.mqtt.ds.broker.Broker;
-import org.apache.rocketmq.remoting.protocol.header.PullMessageRequestHeader;
-import java.util.Map;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
-import org.apache.rocketmq.mqtt.common.port.CountingMeters;
-import org.apache.rocketmq.mqtt.ds.fetch.ScriptedQueue;
-import org.junit.jupiter.api.Test;
-import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
-import org.junit.jupiter.api.AfterEach;
-import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
-import java.util.concurrent.CompletionStage;
-import java.util.Objects;
-import org.junit.jupiter.api.BeforeEach;
-import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
-import org.apache.rocketmq.mqtt.ds.TestSettings;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
-import org.jspecify.annotations.Nullable;
+import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.fetch.ScriptedQueue;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.header.PullMessageRequestHeader;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** A session returns to a queue with five entries, at the log positions 100 to 500. */
 final class TailSearchTest {

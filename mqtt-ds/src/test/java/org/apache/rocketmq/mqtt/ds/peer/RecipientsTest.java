@@ -2,11 +2,11 @@
 package org.apache.rocketmq.mqtt.ds.peer;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;

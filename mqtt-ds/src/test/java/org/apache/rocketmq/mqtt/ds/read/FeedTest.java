@@ -107,7 +107,9 @@ final class FeedTest {
         server.answers(RequestCode.PULL_MESSAGE, request -> {
             PullMessageRequestHeader asked = ScriptedQueue.askedBy(request);
             asked.setMaxMsgNums(10);
-            return asked.getQueueOffset() == 32 ? new ScriptedQueue(entries, 0, List.of(NAME)).pulled(asked) : pulled(request);
+            return asked.getQueueOffset() == 32
+                    ? new ScriptedQueue(entries, 0, List.of(NAME)).pulled(asked)
+                    : pulled(request);
         });
         feed.start();
 

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
-import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
-import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
-import org.apache.rocketmq.mqtt.ds.broker.Brokers;
-import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -36,8 +32,12 @@ import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
+import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.fetch.LateCopies;
 import org.apache.rocketmq.mqtt.ds.fetch.LmqMeters;
@@ -394,14 +394,15 @@ final class SharedQueueReaderTest {
 
     @Test
     void pullsASecondMessageThatWasAnnouncedWhileItWaitedForTheFeed() {
-        Feed.Listener unused = new Feed.Listener() {
+        Feed.Listener ignoring = new Feed.Listener() {
             @Override
             public void onEntries(QueueAddress of, long first, PullResponse entries, long logGeneration) {}
 
             @Override
             public void onGap() {}
         };
-        Feed stuck = new Feed(cluster.calls(), QueueAddress.ofLightQueue(broker, "%LMQ%feed"), () -> 0, unused, context);
+        Feed stuck =
+                new Feed(cluster.calls(), QueueAddress.ofLightQueue(broker, "%LMQ%feed"), () -> 0, ignoring, context);
         readThreeMessages();
         queue = List.of(99_000L, 99_100L, 99_200L, 99_300L);
 

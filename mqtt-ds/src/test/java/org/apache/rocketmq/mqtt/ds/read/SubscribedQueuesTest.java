@@ -1,36 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
-import static org.awaitility.Awaitility.await;
-import org.apache.rocketmq.mqtt.ds.fetch.ScriptedQueue;
-import org.apache.rocketmq.remoting.protocol.ResponseCode;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
-import org.apache.rocketmq.remoting.protocol.RemotingCommand;
-import static org.assertj.core.api.Assertions.assertThat;
 import static java.util.concurrent.TimeUnit.SECONDS;
-import org.junit.jupiter.api.BeforeEach;
-import org.apache.rocketmq.mqtt.common.port.LightQueues.Interest;
-import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
-import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
-import org.junit.jupiter.api.Test;
-import org.apache.rocketmq.mqtt.common.port.CountingMeters;
-import java.util.List;
-import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
-import java.util.Map;
-import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
-import org.apache.rocketmq.mqtt.ds.broker.Broker;
-import org.apache.rocketmq.mqtt.ds.TestSettings;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import java.time.Duration;
-import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
 import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.LightQueues.Interest;
+import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
+import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
+import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
+import org.apache.rocketmq.mqtt.ds.fetch.ScriptedQueue;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Messages for which a subscriber gets no notice. */
 final class SubscribedQueuesTest {
@@ -40,7 +41,11 @@ final class SubscribedQueuesTest {
     private final CountingMeters meters = new CountingMeters();
     private final ScriptedServer server = new ScriptedServer();
     private final Cluster cluster = new Cluster(
-            List.of(server.address()), TestSettings.OPEN, new InMemoryMetadata(new InMemoryRoutes()), scheduler, meters);
+            List.of(server.address()),
+            TestSettings.OPEN,
+            new InMemoryMetadata(new InMemoryRoutes()),
+            scheduler,
+            meters);
     private final SubscribedQueues queues = new SubscribedQueues(
             "n",
             false,
@@ -57,13 +62,18 @@ final class SubscribedQueuesTest {
 
     @BeforeEach
     void connect() throws Exception {
-        server.lists(Map.of("broker-a", server.address())).endsAt(1_000)
-.answers(RequestCode.GET_MAX_OFFSET, request -> {
-RemotingCommand end = ScriptedServer.code(ResponseCode.SUCCESS, "");
-end.addExtField("offset", Integer.toString(entriesFor(request).size()));
-return end;
-})
-.answers(RequestCode.PULL_MESSAGE, request -> new ScriptedQueue(entriesFor(request), 0, List.of(QUEUE.value())).pulled(ScriptedQueue.askedBy(request)));
+        server.lists(Map.of("broker-a", server.address()))
+                .endsAt(1_000)
+                .answers(RequestCode.GET_MAX_OFFSET, request -> {
+                    RemotingCommand end = ScriptedServer.code(ResponseCode.SUCCESS, "");
+                    end.addExtField(
+                            "offset", Integer.toString(entriesFor(request).size()));
+                    return end;
+                })
+                .answers(
+                        RequestCode.PULL_MESSAGE,
+                        request -> new ScriptedQueue(entriesFor(request), 0, List.of(QUEUE.value()))
+                                .pulled(ScriptedQueue.askedBy(request)));
         cluster.start(60_000).toCompletableFuture().get(20, SECONDS);
         broker = Objects.requireNonNull(cluster.broker("broker-a"));
     }

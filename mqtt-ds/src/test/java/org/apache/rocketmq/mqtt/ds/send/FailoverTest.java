@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
-import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
-import java.util.concurrent.atomic.AtomicBoolean;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,10 +16,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -195,7 +195,8 @@ final class FailoverTest {
         LmqMessageStore store = start(new TestSettings(names.address()));
         AtomicBoolean isConnected = new AtomicBoolean(true);
         Message refused = message(1, Qos.EXACTLY_ONCE);
-        first.refuses = message -> refused.topic().equals(MessageCodec.topicOf(message)) && isConnected.getAndSet(false);
+        first.refuses =
+                message -> refused.topic().equals(MessageCodec.topicOf(message)) && isConnected.getAndSet(false);
         first.mayAnswer = new CompletableFuture<>();
         CompletionStage<Void> before = store.append(message(0, Qos.AT_LEAST_ONCE));
         await().atMost(20, SECONDS).until(() -> first.server.asked().contains(RequestCode.SEND_MESSAGE_V2));
@@ -386,7 +387,7 @@ final class FailoverTest {
         volatile Runnable beforeAnswer = () -> {};
         volatile @Nullable Runnable insteadOfReference;
         volatile Predicate<MessageExt> refuses = message -> false;
- volatile int code = ResponseCode.SUCCESS;
+        volatile int code = ResponseCode.SUCCESS;
 
         Master() {
             endsAt(START);
@@ -414,9 +415,9 @@ final class FailoverTest {
                     MessageDecoder.string2messageProperties(
                             request.getExtFields().get("i")));
             if (refuses.test(message)) {
-return ScriptedServer.code(ResponseCode.SYSTEM_BUSY, "[REJECTREQUEST]system busy");
-}
-Runnable instead = insteadOfReference;
+                return ScriptedServer.code(ResponseCode.SYSTEM_BUSY, "[REJECTREQUEST]system busy");
+            }
+            Runnable instead = insteadOfReference;
             if (instead != null && Reference.sizeOf(message) > 0) {
                 instead.run();
                 return ScriptedServer.code(ResponseCode.SYSTEM_BUSY, "[REJECTREQUEST]system busy");

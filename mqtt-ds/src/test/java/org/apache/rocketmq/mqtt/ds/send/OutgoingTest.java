@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import org.apache.rocketmq.mqtt.common.internal.host.ManualHost;
-import java.util.concurrent.CompletableFuture;
-import java.util.Optional;
-import org.apache.rocketmq.mqtt.ds.broker.InterruptedSends;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.ManualHost;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
+import org.apache.rocketmq.mqtt.ds.broker.InterruptedSends;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
@@ -153,7 +153,8 @@ final class OutgoingTest {
         Outgoing reference = pending(deduplication(true));
         reference.bindTo(broker);
 
-        assertThat(reference.possibleBrokers(List.of(Brokers.named("other"), broker))).containsOnlyKeys(broker);
+        assertThat(reference.possibleBrokers(List.of(Brokers.named("other"), broker)))
+                .containsOnlyKeys(broker);
     }
 
     @Test

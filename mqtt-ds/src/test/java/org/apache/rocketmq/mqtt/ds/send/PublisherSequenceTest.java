@@ -1,60 +1,61 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
-import org.apache.rocketmq.mqtt.common.model.Message;
-import static org.awaitility.Awaitility.await;
-import static org.assertj.core.api.Assertions.assertThat;
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import java.nio.ByteBuffer;
-import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
-import java.time.Duration;
-import org.apache.rocketmq.mqtt.common.port.PublishHistory;
-import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
-import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
-import java.util.Collection;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.BeforeEach;
-import org.apache.rocketmq.remoting.protocol.RemotingCommand;
-import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.port.CountingMeters;
-import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
-import java.util.Objects;
-import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
-import org.apache.rocketmq.mqtt.common.port.Tracer;
-import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
-import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
-import org.apache.rocketmq.mqtt.ds.TestSettings;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
-import java.util.ArrayList;
-import java.util.concurrent.CompletionStage;
 import java.nio.charset.StandardCharsets;
-import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.apache.rocketmq.mqtt.common.model.Payload;
-import org.apache.rocketmq.mqtt.common.internal.port.Offer;
-import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
-import java.util.Map;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
-import org.junit.jupiter.api.AfterEach;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.store.FirstWillAttempt;
-import org.apache.rocketmq.common.message.MessageDecoder;
-import org.apache.rocketmq.mqtt.common.port.SingleNode;
-import java.util.concurrent.atomic.AtomicLong;
-import org.apache.rocketmq.remoting.protocol.ResponseCode;
-import org.apache.rocketmq.mqtt.ds.broker.Broker;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.jspecify.annotations.Nullable;
-import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.internal.port.Offer;
+import org.apache.rocketmq.mqtt.common.internal.store.FirstWillAttempt;
+import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
+import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.PublishHistory;
+import org.apache.rocketmq.mqtt.common.port.SingleNode;
+import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
+import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
+import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
+import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
+import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
+import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -85,7 +86,8 @@ final class PublisherSequenceTest {
 
     private final class Peer implements ArrivalListener {
         @Override
-        public void onArrival(QueueName queue, Broker broker, long position, @Nullable Content content, Source source) {}
+        public void onArrival(
+                QueueName queue, Broker broker, long position, @Nullable Content content, Source source) {}
 
         @Override
         public @Nullable CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues) {
@@ -183,7 +185,8 @@ final class PublisherSequenceTest {
         mayAnswer = new CompletableFuture<>();
         CompletionStage<Void> first = publish("a/1", "A");
         await().atMost(20, SECONDS).until(() -> sent.contains("A"));
-        CompletionStage<Void> burst = Stages.all(List.of(publish("a/1", "B"), publish("a/2", "C"), publish("a/2", "D")));
+        CompletionStage<Void> burst =
+                Stages.all(List.of(publish("a/1", "B"), publish("a/2", "C"), publish("a/2", "D")));
 
         mayAnswer.complete(null);
         done(first);
@@ -214,7 +217,10 @@ final class PublisherSequenceTest {
         done(publish("a/1", "A"));
         CompletionStage<Void> last = publish("a/2", "B");
         CompletionStage<Void> will = store.appendOnce(
-                message("a/2", "W", Qos.AT_LEAST_ONCE, PUMP), "will", false, new FirstWillAttempt("will", 0, () -> true));
+                message("a/2", "W", Qos.AT_LEAST_ONCE, PUMP),
+                "will",
+                false,
+                new FirstWillAttempt("will", 0, () -> true));
         storeOther();
 
         confirm(0);

@@ -1,58 +1,59 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import java.util.function.BooleanSupplier;
-import static org.awaitility.Awaitility.await;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
 import static java.util.concurrent.TimeUnit.SECONDS;
-import org.junit.jupiter.api.BeforeEach;
-import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Serial;
-import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
-import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
-import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
-import org.junit.jupiter.api.Test;
-import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
-import org.apache.rocketmq.mqtt.common.port.PublishHistory;
-import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
-import java.net.InetSocketAddress;
-import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
-import org.apache.rocketmq.mqtt.common.port.CountingMeters;
-import org.apache.rocketmq.remoting.protocol.RemotingCommand;
-import org.apache.rocketmq.common.message.MessageAccessor;
-import org.apache.rocketmq.remoting.protocol.ResponseCode;
-import java.util.List;
-import org.apache.rocketmq.common.message.MessageDecoder;
-import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
-import java.util.Map;
-import java.util.Set;
-import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
-import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
-import org.apache.rocketmq.mqtt.ds.broker.Broker;
-import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
-import org.apache.rocketmq.mqtt.ds.TestSettings;
-import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
-import org.apache.rocketmq.mqtt.common.port.Tracer;
-import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
-import org.junit.jupiter.api.AfterEach;
-import java.util.Objects;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
+import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
-import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
+import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
+import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
+import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
+import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Messages that an earlier attempt of this or another gateway may have stored. */
 final class RepeatedMessagesTest {
@@ -84,11 +85,11 @@ final class RepeatedMessagesTest {
             scheduler,
             pauses,
             (queue, at, position, content, source) -> {
-announced.add(position);
-if (content != null) {
-fromMemory.add(content.message().payload().utf8());
-}
-},
+                announced.add(position);
+                if (content != null) {
+                    fromMemory.add(content.message().payload().utf8());
+                }
+            },
             Tracer.NONE,
             meters);
 
@@ -181,7 +182,8 @@ fromMemory.add(content.message().payload().utf8());
     void readersLookForAMessageWhoseSendHasFailed() {
         routes.add(new TopicFilter("a/b"));
         server.answers(
-                RequestCode.SEND_MESSAGE_V2, request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, "UNKNOWN_ERROR"));
+                RequestCode.SEND_MESSAGE_V2,
+                request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, "UNKNOWN_ERROR"));
         Message once = new Message(MESSAGE.topic(), MESSAGE.payload(), Qos.AT_MOST_ONCE, false, MESSAGE.publisher());
 
         assertThatThrownBy(() -> done(store.append(once))).hasMessageContaining("UNKNOWN_ERROR");
@@ -204,7 +206,9 @@ fromMemory.add(content.message().payload().utf8());
         PublishHistory history = new PublishHistory();
 
         for (String name : List.of("first", "second", "repeated")) {
-            done(store.append(new Message(MESSAGE.topic(), Payload.ofUtf8(name), Qos.AT_LEAST_ONCE, false, MESSAGE.publisher()), history));
+            done(store.append(
+                    new Message(MESSAGE.topic(), Payload.ofUtf8(name), Qos.AT_LEAST_ONCE, false, MESSAGE.publisher()),
+                    history));
         }
 
         assertThat(fromMemory).containsExactly("second");

@@ -12,11 +12,18 @@ import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message of QoS 1 that a session may send before the gateway can read it from its light queue. See ADR 019.
+ * A message of QoS 1 that a session may send before the gateway can read it from its light queue. See "An offer" in
+ * docs/internals/map.md.
+ *
+ * <p>A switch publishes, and a lamp at the same gateway has nothing else to get. The lamp's session gets the offer and
+ * sends the message at once. Then the broker stores the entry, and {@code place} tells the session its log position.
+ * Until then the session sends nothing from its queues: it knows messages only by their positions, so it would find
+ * this message there and send it twice. See {@code OffersTest#theEntryMayComeBeforeTheAnswerOfTheBroker}.
  *
  * @param broker will probably store the entry
- * @param sinceNanos when the sender of the entry got the oldest of its messages that it has not announced yet
- * @param hurry tells that sender that a session waits for the entry; any thread
+ * @param sinceNanos when the entry's writer got the oldest message that it has not announced yet. A session that has
+ *     changed since then refuses the offer: it may have read this message already, or may lack an earlier one
+ * @param hurry tells the entry's writer that a session waits, so that the writer stops gathering messages; any thread
  * @param place completes before the entry is announced; never fails
  * @param isOnItsWay false while a failure holds the entry up, so that its place may never come; any thread
  * @param storedAt log position of an entry that is stored already, and is the next of its queue; otherwise -1
@@ -29,7 +36,10 @@ public record Offer(
         CompletionStage<Place> place,
         BooleanSupplier isOnItsWay,
         long storedAt) {
-    /** Other QoS must never come twice. Retained messages and receipts have steps that follow the entry. */
+    /**
+     * If the write fails, a subscriber can get an offered message a second time. Only QoS 1 allows that. Retained
+     * messages and messages with a receipt are not offered either, because further steps follow their entries.
+     */
     public static boolean suits(Message message) {
         return message.qos() == Qos.AT_LEAST_ONCE
                 && !message.retain()
