@@ -91,7 +91,7 @@ final class PublisherSequenceTest {
 
         @Override
         public @Nullable CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues) {
-            if (!queues.equals(List.of(LmqNames.of(new TopicFilter("a/1"))))) {
+            if (!Set.copyOf(queues).equals(Set.of(LmqNames.of(new TopicFilter("a/1"))))) {
                 return null;
             }
             CompletableFuture<Void> confirmed = new CompletableFuture<>();
