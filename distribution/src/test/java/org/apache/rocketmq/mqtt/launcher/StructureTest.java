@@ -75,7 +75,7 @@ final class StructureTest {
                         "cs.deliver.SharedGroup uses cs.deliver.GroupMember");
     }
 
-    /** Removes the uses at the top and at the bottom of the graph, until only cycles and the ways between them remain. */
+    /** Removes the uses at the top and the bottom of the graph, until only cycles and the ways between them remain. */
     private static List<String> inCycles(List<String> uses) {
         List<List<String>> pairs = uses.stream()
                 .map(use -> List.of(use.split(" uses ")))

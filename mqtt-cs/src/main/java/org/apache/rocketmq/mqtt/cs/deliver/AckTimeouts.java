@@ -64,12 +64,18 @@ final class AckTimeouts {
             this.transferChecks = transferChecks;
         }
 
-        /** Whether the link has worked meanwhile. A link that returns may bring a ping just before the acknowledgement. */
+        /**
+         * Whether the link has worked while the acknowledgement was due. A link that returns may bring a ping just
+         * before the acknowledgement, so one further check must pass, unless the client has skipped the message.
+         */
         boolean isIgnored() {
             return aliveAtCheck > 0 && (isSkipped || aliveAtCheck < checks);
         }
 
-        /** Whether the link works now too: it may have broken just after a skip, or returned for one packet only. */
+        /**
+         * Whether the link works now too, which a dead letter requires. The link may have broken just after a skip, or
+         * have returned for one packet only. See {@code AckTimeoutsTest#aLinkThatReturnsForOnePacketMakesNoDeadLetter}.
+         */
         boolean isStillIgnored() {
             return isAlive && aliveAtCheck > 0 && aliveAtCheck < checks;
         }
@@ -136,6 +142,10 @@ final class AckTimeouts {
                 .filter(wait -> inflight.isUnchanged(wait.delivery))
                 .toList();
         unchanged.forEach(wait -> wait.isSkipped = inflight.isSkipped(wait.delivery));
+        // A client that acknowledges or reads is only slow
+        // (AckTimeoutsTest#aSlowClientThatMakesProgressGetsEachMessageOnceAndInOrder). If it is sending a long packet,
+        // or the gateway does not read from it, its acknowledgements may be on their way, and this check does not count
+        // (AckTimeoutsTest#nothingTimesOutWhileTheGatewayDoesNotReadFromTheClient).
         if (inflight.acknowledgements() != acknowledgementsAtLastCheck || activity == LinkActivity.READING) {
             checkBusy(unchanged);
         } else if (activity != LinkActivity.SENDING && !context.output.mayHaveUnreadAcknowledgements()) {
@@ -151,6 +161,8 @@ final class AckTimeouts {
 
     private void checkBusy(List<Wait> unchanged) {
         for (Wait wait : unchanged) {
+            // A client that goes on for ever would otherwise never get a skipped message again
+            // (AckTimeoutsTest#aMessageThatTheClientSkipsForEverComesAgainAfterTenIntervals).
             if (wait.isSkipped) {
                 wait.count(true);
             } else {
@@ -164,9 +176,10 @@ final class AckTimeouts {
 
     private void checkIdle(List<Wait> unchanged) {
         unchanged.forEach(wait -> wait.count(activity == LinkActivity.PACKET));
-        // a small message is not late while a large one before it may be on its way
+        // A small message is not late while a large message before it may be on its way.
         List<Wait> late =
                 unchanged.stream().takeWhile(wait -> wait.lateChecks() > 0).toList();
+        // A client that has only skipped some messages, and is still within its time for others, has not stopped.
         boolean isStalled = !late.isEmpty()
                 && (late.size() == inflight.size() || late.stream().anyMatch(wait -> !wait.isSkipped));
         onTimeout.accept(late);

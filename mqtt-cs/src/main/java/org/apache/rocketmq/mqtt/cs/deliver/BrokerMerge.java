@@ -107,7 +107,9 @@ final class BrokerMerge extends QueueDelivery.Merge {
         @Nullable
         StartPoint cutBefore(String broker, long position);
 
-        /** Whether all subscriptions have passed the messages before a cut, at the other brokers that have not failed. */
+        /**
+         * Whether all subscriptions have passed the messages before a cut, at the other brokers that have not failed.
+         */
         boolean haveReachedElsewhere(String broker, StartPoint cut);
 
         /** Stops waiting at a cut for the unreadable queues of the other brokers that refuse pulls. */
@@ -207,7 +209,8 @@ final class BrokerMerge extends QueueDelivery.Merge {
         isWindowFull = false;
         stopReason = StopReason.YIELDED;
         while (stopReason == StopReason.YIELDED && delivered < max && context.output.isWritable()) {
-            // A named queue that reads ahead wants messages only from the brokers of which it has no next message.
+            // A named queue that reads ahead wants messages only from the brokers of which it has no next message
+            // (BrokerMergeTest#waitsForNoBacklogThatTheOutletDoesNotTake).
             if (!context.output.takesFrom(broker)) {
                 stopReason = StopReason.IDLE;
                 break;
@@ -546,7 +549,8 @@ final class BrokerMerge extends QueueDelivery.Merge {
 
     private void checkProgress() {
         timer = null;
-        // A merge that waits for the client or for a write has made no progress either, but no broker is to blame.
+        // A merge that waits for the client or for a write has made no progress either, but no broker is to blame
+        // (BrokerMergeTest#givesUpNoBacklogWhileTheSessionWaitsForAWrite).
         if (isWaiting && !hasAdvanced && stopReason == StopReason.IDLE && !context.output.isWaiting()) {
             // A slow broker is awaited without limit, to keep the order
             // (OrderAcrossQueuesTest#keepsTheOrderOfMessagesAndPacketsHoweverSlowTheBrokerIs). After a failure, the

@@ -214,8 +214,9 @@ final class Cursor {
 
     /** No message that the cursor has yet to return is before this log position; {@link #NONE} if it knows of none. */
     long nextPosition() {
-        // Before the window is read. Another thread may move a message from the unread ones into the window; in the
-        // opposite order, neither would show it.
+        // This must precede the look at the window. Another thread may move a message from the unread ones into the
+        // window; in the opposite order, neither would show it
+        // (QueueDeliveryTest#aMessageThatIsReadWhileTheCursorLooksIsNotMissed).
         long unread = queue.unreadFrom();
         StoredMessage next = seekNext();
         if (next != null && !isEarly) {

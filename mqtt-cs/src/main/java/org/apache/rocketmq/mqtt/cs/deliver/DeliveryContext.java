@@ -69,7 +69,8 @@ final class DeliveryContext {
 
     /**
      * Whether the rules forbid to repeat a message in flight, which is counted. A message to this client alone needs no
-     * rule. A dead letter in the same queue has attempts, and does.
+     * rule. A dead letter in the same queue has attempts, and needs a rule.
+     * See {@code QueueDeliveryTest#aMessageInFlightToTheClientAloneNeedsNoRuleButADeadLetterDoes}.
      */
     boolean isDenied(Delivery delivery, StoredMessage stored) {
         boolean isDirect = stored.attempts() == 0

@@ -94,7 +94,7 @@ final class Inflight {
     int room(int unsent) {
         // After a crash the client may have the message with the reserved id, and count it in its window. A window of
         // one cannot spare that place: other messages may be before it in the log, and the search would never get there
-        // (ReservedIdTest#theIdGoesToItsMessageAlsoIfTheLogHasAnotherBeforeIt_MQTT_4_3_3_1).
+        // (QueueDeliveryTest#anInheritedIdTakesAPlaceUnlessTheWindowHasOnlyOne).
         int inherited = isReservedIdInherited && window > 1 ? 1 : 0;
         int room = window - deliveries.size() - givenBack.size() - inherited + overdue.size() + unsent;
         return Math.max(0, retired == null ? room : Math.min(room, freePacketIds()));

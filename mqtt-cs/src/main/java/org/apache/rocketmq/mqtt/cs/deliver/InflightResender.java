@@ -147,7 +147,8 @@ final class InflightResender {
     /** @param released in the order of their PUBRECs [MQTT-4.6.0-4] */
     private void sendAll(List<Delivery> released) {
         for (Delivery each : released) {
-            // During a probe, the client may have answered a PUBREL of its last connection.
+            // During a probe, the client may have answered a PUBREL of its last connection, and forgotten that id
+            // (InflightResenderTest#aPubRelThatIsAnsweredDuringAProbeIsNotSent).
             if (inflight.get(each.packetId()) != null) {
                 sendRelease.accept(each.packetId());
             }

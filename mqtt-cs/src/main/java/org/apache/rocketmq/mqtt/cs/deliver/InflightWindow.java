@@ -129,9 +129,10 @@ final class InflightWindow {
 
     /**
      * Like {@link #room}, for messages that may be {@link RecordedAhead}: each PUBREC that is being recorded adds a
-     * place. That does not apply while older messages are sent again, before a move, or while an allowance limits the
-     * messages before the first answer.
-     * See {@code FirstRequestTest#acknowledgementsBringNoFurtherMessagesBeforeTheSubAck}.
+     * place. That does not apply while older messages are sent again, or while an allowance limits the messages before
+     * the first answer. See {@code FirstRequestTest#acknowledgementsBringNoFurtherMessagesBeforeTheSubAck}. Nor does it
+     * before a move: the next gateway would send these messages for the first time with DUP.
+     * See {@code QueueDeliveryTest#recordsNothingAheadBeforeAMove}.
      */
     int roomAhead() {
         return inflight == null || resender != null || !recordsAhead || allowance != UNLIMITED
@@ -533,7 +534,9 @@ final class InflightWindow {
             }
             // A copy of a message of QoS 2 would be a duplicate
             // (AckTimeoutsTest#overdueQos2MessagesDoNotBlockTheWindow_MQTT_4_3_3_1). An offered message without its
-            // place cannot be read, and the copy of a replayed message would have no position.
+            // place cannot be read, and would be dropped as deleted
+            // (OfferedMessagesTest#aMessageWithoutItsPlaceStaysInFlightAfterItsTimeout). The copy of a replayed message
+            // would have no position.
             boolean mayRepeat = delivery.qos() == Qos.AT_LEAST_ONCE
                     && !isUnplaced(delivery)
                     && !ReplayFilter.isSourceOf(delivery.source());

@@ -355,11 +355,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         return isStuck;
     }
 
-    /**
-     * Whether the next message needs room in the in-flight window, or must be fetched and may need it. A subscription
-     * with QoS 0 fetches although the window is full.
-     * See {@code BrokerMergeTest#aFilterWithQos0FetchesWhileTheWindowIsFull}.
-     */
+    /** Whether the next message needs room in the in-flight window, or must be fetched and may need it. */
     boolean needsWindow() {
         StoredMessage next = seekNext();
         return next == null
@@ -410,7 +406,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             return true;
         }
         // With a full window, fetched messages of QoS 1 and 2 would only occupy memory until the client answers
-        // (BrokerMergeTest#aQueueWithQos1FetchesOnlyWhenTheWindowHasRoom).
+        // (BrokerMergeTest#aQueueWithQos1FetchesOnlyWhenTheWindowHasRoom). A subscription with QoS 0 needs no room
+        // (BrokerMergeTest#aFilterWithQos0FetchesWhileTheWindowIsFull).
         int room = subscription.granted == Qos.AT_MOST_ONCE ? Integer.MAX_VALUE : merge.room();
         if (room > 0) {
             cursor.fetch(room, context.output.writableBytes());

@@ -118,17 +118,18 @@ public final class QueueSubscription extends SubscriptionTerms {
     /**
      * Whether an offered message can be sent now, and with QoS 1. In all other cases the message comes through the
      * queue, which knows how to wait or to omit it.
-     *
-     * <p>During a pause it would precede the SUBACK. See {@code OfferedMessagesTest#declinesBeforeTheSubAck}. With
-     * unfinished queries it would overtake the retained messages. A subscription that ends could not store that it has
-     * sent it. See {@code OfferedMessagesTest#declinesWhileTheSubscriptionEnds}.
      */
     boolean takes(Offer offer) {
         // The message has no position yet. It will be behind the start and the absence.
         StoredMessage unplaced = new StoredMessage(offer.message(), -1, Long.MAX_VALUE, context.loop.host.millis());
         return takesOffers()
+                // The message would precede the SUBACK (OfferedMessagesTest#declinesBeforeTheSubAck).
                 && !isPaused()
+                // The subscription could not store that it has sent the message
+                // (OfferedMessagesTest#declinesWhileTheSubscriptionEnds).
                 && !isEnding
+                // An older retained message of the topic could follow
+                // (OfferedMessagesTest#declinesWhileRetainedMessagesOfTheSubscriptionAreDue).
                 && !hasRetainedQueries
                 && omission(unplaced, Qos.AT_LEAST_ONCE, offer.broker()) == null;
     }

@@ -57,7 +57,10 @@ final class RetainedQuery {
 
     private @Nullable RetainedDeduplicator deduplicator;
 
-    /** The filters of one SUBSCRIBE go live together, because a client may take the first live message for the end of all lists. */
+    /**
+     * The filters of one SUBSCRIBE go live together, because a client may take the first live message for the end of
+     * all lists. See {@code RetainedPrefetchTest#sendsTheListsOfAllFiltersBeforeALiveMessageOfOne}.
+     */
     static final class Pause {
         private final Queue<QueueSubscription> finished = new ArrayDeque<>(0);
         private int running;
@@ -109,7 +112,9 @@ final class RetainedQuery {
     /**
      * Whether the rest must follow a reconnect: a message may be sent with QoS 1 or 2, or has to wait.
      *
-     * @param canSend false while the socket is full, and after a drain has ended the deliveries, which still lets the SUBACK out
+     * @param canSend false while the socket is full, and after a drain has ended the deliveries, which still lets the
+     *     SUBACK out.
+     *     See {@code RetainedPrefetchTest#sendsTheRetainedMessagesOfASubscribeThatMeetsADrainAfterTheReconnect_MQTT_3_3_1_6}.
      */
     boolean isWorthStoring(boolean canSend) {
         return subscription.granted != Qos.AT_MOST_ONCE
@@ -142,14 +147,18 @@ final class RetainedQuery {
 
     void beginRead() {
         passedBeforeRead = subscription.passedWithRetain;
+        // A busy topic could outdate each read. So after the first time, live messages wait for the read
+        // (RetainedPrefetchTest#liveMessagesOvertakeOnlyOneRead).
         if (wasOvertaken) {
             pauseLive();
         }
     }
 
     /**
-     * Pauses the live messages. They wait neither for the first read nor after a failed one, because the store may not answer. So
-     * if one with RETAIN has passed meanwhile, the page may be outdated.
+     * A page has come, so live messages wait from now on. They have waited neither for the first read nor after a
+     * failed one, because the store may not answer. If a live message with RETAIN has passed during this read, the page
+     * may have the older value of its topic, which would follow the newer value.
+     * See {@code RetainedPrefetchTest#deliversLiveMessagesDuringTheFirstReadAndNoOlderOneAfterThem}.
      *
      * @return false if the page is released and must be read again
      */
@@ -179,6 +188,8 @@ final class RetainedQuery {
         } else {
             first.release();
         }
+        // A page that is read later can have messages that also come live. The deduplicator lets the client get each
+        // only once (RetainedOnceTest#deliversChangesDuringALongListOnceWithoutRetain).
         if (revision > 0 && (!keep || first.next() != null || hasLaterMessages(first))) {
             deduplicator = subscription.deduplicate();
         }
@@ -247,11 +258,16 @@ final class RetainedQuery {
         if (deduplicator != null && deduplicator.isOutdated(message)) {
             return true; // an overlapping filter has delivered a later one
         }
+        // A message up to the revision of the first page is skipped live, so the list must send it. A withheld message
+        // never comes live, and must not be awaited (RetainedSenderTest#doesNotAwaitTheLiveMessagesOfForbiddenTopics).
         if (deduplicator == null || message.revision() <= revision || subscription.withholds(message)) {
             return false;
         } else if (revision == 0) {
+            // The first read has failed, so no revision tells which messages are new. Only those that have come count.
             return deduplicator.cameLive(message);
         }
+        // A newer message of QoS 1 or 2 was in the queue of the stored session. An earlier connection may have got it,
+        // of which this deduplicator knows nothing (RetainedAfterReconnectTest#newerMessagesComeOnceAndInOrder).
         boolean isKeptBySession = message.qos().min(subscription.granted) != Qos.AT_MOST_ONCE;
         return (isResumed && isKeptBySession) || deduplicator.comesLive(message);
     }

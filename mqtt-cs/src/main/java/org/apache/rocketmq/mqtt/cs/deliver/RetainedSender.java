@@ -73,7 +73,7 @@ public final class RetainedSender extends MessageSource {
     /** The same queries by subscription, the oldest first. */
     private final Map<QueueSubscription, List<RetainedQuery>> bySubscription = new HashMap<>(0);
 
-    /** Those with pages that wait for their SUBACK. */
+    /** The SUBSCRIBEs whose first pages wait for the SUBACK. */
     private final Queue<Prefetch> prefetches = new SlimQueue<>();
 
     private int pageBytes;
@@ -161,6 +161,9 @@ public final class RetainedSender extends MessageSource {
                 read(queries.get(started++));
             }
             starting = false;
+            // After its SUBACK the client will not subscribe again. If the gateway crashed then, only the stored
+            // position would tell the next connection that retained messages are due. So the SUBACK waits for that
+            // write (RetainedPrefetchTest#recordsRetainedMessagesOfQos2BeforeSendingThem).
             if (answered == queries.size() && mustBeStored) {
                 context.call(context.writer::flush, written -> done(), sessionEnded -> done());
             } else if (answered == queries.size()) {
@@ -169,7 +172,7 @@ public final class RetainedSender extends MessageSource {
         }
 
         private void read(RetainedQuery query) {
-            // needs memory beside the pages that are there
+            // The first pages of all filters are in memory together.
             int limit = Math.min(pageLimit(query.subscription), maxPageBytes() - MIN_PAGE_BYTES - pageBytes);
             context.call(() -> find(query, Math.max(1, limit)), found -> answered(query, found), fault -> {
                 LOG.debug("filter={} retained messages not read before the SUBACK", query.filter, fault);
@@ -197,6 +200,8 @@ public final class RetainedSender extends MessageSource {
             } else {
                 isStoreSilent = false;
                 int bytes = found.bytes();
+                // A page that does not fit is read again after the SUBACK; its revision is kept. The only page always
+                // stays, because one message may be larger than the limit.
                 boolean keep = pageBytes == 0 || pageBytes + bytes <= maxPageBytes();
                 pageBytes += keep ? bytes : 0;
                 query.firstPageRead(found, keep);
@@ -243,6 +248,8 @@ public final class RetainedSender extends MessageSource {
             end(query);
             return;
         }
+        // A client can repeat its SUBSCRIBE without reading. The new query sends the same messages as the one that it
+        // replaces (RetainedSenderTest#limitsTheQueriesOfAClientThatDoesNotRead).
         if (withPage.size() + withoutPage.size() >= MAX_QUERIES) {
             removeOldest(query.subscription);
         }
@@ -325,12 +332,16 @@ public final class RetainedSender extends MessageSource {
             if (from == null || !subscription.isResumed()) {
                 continue;
             }
+            // A connection that has moved here has brought its queries, which must not run twice.
             Optional<RetainedQuery> running = moved.getOrDefault(subscription, List.of()).stream()
                     .max(Comparator.comparingLong(each -> each.position().revision()));
             RetainedQuery query = running.orElseGet(() -> new RetainedQuery(subscription, from, store));
             query.isResumed = true;
             stored.follow(name, query);
-            if (running.isEmpty() && from.revision() == 0) { // only the queue can tell which messages are new
+            // The last connection ended before its first page, so no revision tells which messages are in the queue
+            // too. The queue goes first, and the list then leaves out what has come
+            // (RetainedAfterReconnectTest#aSubscriptionWithoutASubackGetsThemToo).
+            if (running.isEmpty() && from.revision() == 0) {
                 withoutRevision.add(query);
             } else if (running.isEmpty()) {
                 query.pauseLive();
@@ -359,6 +370,7 @@ public final class RetainedSender extends MessageSource {
     }
 
     private void remove(RetainedQuery query) {
+        // The pause before a retry belongs to this query, and would hold up the next.
         if (query == withoutPage.peek() && retry != null) {
             retry.cancel(false);
             retry = null;
@@ -393,7 +405,9 @@ public final class RetainedSender extends MessageSource {
     }
 
     /**
-     * Sends messages that were left out because they should come live, and have not: their broker has not stored them.
+     * The list has left out messages that should come live, and they have not come. They were retained, but their
+     * broker has not stored them, so the client would keep an outdated value.
+     * See {@code RetainedOnceTest#sendsAChangeThatWasNotStoredAsRetainedMessage}.
      */
     private void sendMissing(RetainedQuery query, RetainedDeduplicator deduplicator) {
         if (query.subscription.deduplicator != deduplicator || deduplicator.isUsed()) {
@@ -450,6 +464,8 @@ public final class RetainedSender extends MessageSource {
         }
         Delivery.Held source = context.loop.cache.inFlight(
                 cached, next, context.loop.limits.retainedMaxAge().find(next.topic()) != null);
+        // A retained message stays in memory until it is acknowledged, so a few large ones are a limit too
+        // (RetainedSenderTest#waitsForAcknowledgementsOfLargeMessages).
         if (qos != Qos.AT_MOST_ONCE && (window.room() == 0 || !window.hasMemoryFor(source))) {
             stopReason = window.room() == 0 ? StopReason.WINDOW_FULL : StopReason.MEMORY_FULL;
             return false;
@@ -465,7 +481,8 @@ public final class RetainedSender extends MessageSource {
     }
 
     private void reread(RetainedQuery query, CachedMessage evicted) {
-        if (evicted.isGone()) { // its successor comes live
+        // The payload was evicted, and a newer message has replaced it in the store. That message comes live.
+        if (evicted.isGone()) {
             context.meters.retainedReplaced.increment();
             query.sent();
         } else {
@@ -490,8 +507,9 @@ public final class RetainedSender extends MessageSource {
 
     /** @return false if the window is full */
     private boolean readPage(RetainedQuery query) {
+        // The page would occupy memory until the client answers (RetainedSenderTest#readsNoPageWhileTheWindowIsFull).
         if (query.subscription.granted != Qos.AT_MOST_ONCE && window.room() == 0) {
-            stopReason = StopReason.WINDOW_FULL; // a page that cannot be sent must not use memory
+            stopReason = StopReason.WINDOW_FULL;
             return false;
         }
         reading = true;
@@ -549,7 +567,9 @@ public final class RetainedSender extends MessageSource {
     }
 
     private void retryLater(RetainedQuery query, Throwable fault) {
-        withoutPage.forEach(RetainedQuery::readFailed); // live messages go on without the store
+        // The metadata may be away for long, and live messages do not need it
+        // (RetainedPrefetchTest#deliversLiveMessagesIfTheStoreFails).
+        withoutPage.forEach(RetainedQuery::readFailed);
         if (withoutPage.isEmpty()) {
             unansweredSince = null;
             reading = false;

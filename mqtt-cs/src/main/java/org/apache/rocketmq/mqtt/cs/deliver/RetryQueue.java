@@ -99,7 +99,9 @@ final class RetryQueue {
                 stored -> {
                     if (context.omissions.mayRepeat(stored.message(), wait.delivery.qos(), false)) {
                         store(wait, stored);
-                    } else if (wait.isRepeatDue()) { // it was addressed to the client, which its copy would not show
+                    } else if (wait.isRepeatDue()) {
+                        // The message is allowed only because it is addressed to this client. Its copy in the retry
+                        // queue would not show that, and be denied. So it is repeated with its packet id.
                         sendAgain(wait, stored);
                     }
                 },
@@ -180,6 +182,8 @@ final class RetryQueue {
         Message message = stored.message();
         int attempt = attempts(wait, stored);
         boolean last = attempt >= context.loop.settings.maxAttempts();
+        // The client may have acknowledged the message while it was read. A dead letter is final, so a link that is
+        // only dead must not cause it (AckTimeoutsTest#aLinkThatDiesJustAfterASkipMakesNoDeadLetter).
         if (context.isClosed() || !inflight.isUnchanged(delivery) || (last && !wait.isStillIgnored())) {
             return;
         }
@@ -190,7 +194,10 @@ final class RetryQueue {
         if (!last) {
             change(fingerprint, its -> {
                 its.moving++;
-                its.inherited = 0; // it must not hide this copy
+                // The last connection has left a copy of this message as unwanted, but its write may have failed. That
+                // note would then hide the new copy, and the message would be lost
+                // (AckTimeoutsTest#aCopyThatWasNeverStoredHidesNoLaterOne).
+                its.inherited = 0;
             });
         }
         Runnable finished = () -> {
@@ -241,7 +248,8 @@ final class RetryQueue {
             change(fingerprint, its -> its.stored++);
         }
         if (!inflight.move(delivery, fingerprint)) {
-            acknowledgedLate(fingerprint); // while the message was being stored
+            // The client has acknowledged the message while its copy was being stored.
+            acknowledgedLate(fingerprint);
             return;
         }
         onMoved.accept(delivery.packetId());
@@ -261,6 +269,7 @@ final class RetryQueue {
     private void acknowledgedLate(Fingerprint fingerprint) {
         lateAckNanos = context.loop.executor.ticker().nanoTime();
         Copies its = copies.get(fingerprint);
+        // If the copy has been delivered already, a note would hide the copy of a later equal message.
         if (its != null && its.stored > its.acknowledged) {
             its.acknowledged++;
             lateAckListeners.forEach(Runnable::run);

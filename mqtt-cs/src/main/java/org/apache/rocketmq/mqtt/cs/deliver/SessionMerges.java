@@ -293,7 +293,8 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
     public @Nullable StartPoint cutBefore(String broker, long position) {
         List<StartPoint> cuts = context.loop.cuts.cuts();
         for (int i = cuts.size() - 1; i >= 0; i--) {
-            // A broker that has joined after a cut has no mark in it.
+            // A broker that has joined after a cut has no mark in it
+            // (BrokerMergeTest#aBrokerThatHasJoinedAfterACutDoesNotWaitAtIt).
             Long mark = cuts.get(i).marks().get(broker);
             if (mark != null && mark <= position) {
                 return cuts.get(i);

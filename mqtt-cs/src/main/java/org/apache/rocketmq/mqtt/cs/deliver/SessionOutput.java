@@ -135,7 +135,8 @@ final class SessionOutput {
             beforeSend.accept(message.source());
         }
         largestSent = Math.max(largestSent, message.message().weight());
-        // The next message of the client may answer this one, and must then be stored after it: see takeSentForeign.
+        // The next message of the client may answer this message, and must then be stored after it. Its own messages
+        // are in order anyway (QueueDeliveryTest#tellsOfASentMessageOnlyIfAnotherClientHasPublishedIt).
         if (!receiver.id().equals(message.message().publisher())) {
             hasSentForeign = true;
             foreignSentAtNanos = loop.host.nanos();
@@ -197,7 +198,7 @@ final class SessionOutput {
     void record(Consumer<OutgoingMessage> onExpired, Runnable onSent) {
         afterAck(() -> {
             // Messages that have waited only for a PUBACK need no write, so they go on without the metadata
-            // (AnswerHoldTest#aWriteThatIsOfferedLaterIsHurriedTooAndNeedsNoMetadata).
+            // (QueueDeliveryTest#aMessageThatWaitsOnlyForAPubAckNeedsNoWrite).
             if (mustRecord) {
                 writer.flush(() -> sendRecorded(onExpired, onSent));
             } else {
@@ -253,9 +254,8 @@ final class SessionOutput {
 
     /**
      * Like {@link #writeRecorded}, for a message that may have expired while it waited: see
-     * {@link OutgoingMessage#endOfWait}.
-     * See {@code RecordedAheadTest#aMessageThatExpiresWhileItWaitsForRoomIsNotSent_MQTT5_3_3_2_5}. A named queue may
-     * take expired messages, to make dead letters of them.
+     * {@link OutgoingMessage#endOfWait}. A named queue may take expired messages, to make dead letters of them.
+     * See {@code QueueDeliveryTest#aMessageThatExpiresWhileItWaitsGoesOnlyToAnOutletThatTakesExpiredOnes}.
      */
     void writeUnlessExpired(OutgoingMessage message, long expiresAtMillis, Consumer<OutgoingMessage> onExpired) {
         if (Expiry.hasPassed(expiresAtMillis, loop.host) && !outlet.takesExpired()) {

@@ -167,6 +167,8 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         if (!awaited.isEmpty()) {
             messages.forEach(message -> awaited.remove(message.source()));
         }
+        // The group has given these messages before it learnt of the UNSUBSCRIBE or the move. No connection would send
+        // or return them otherwise.
         if ((stopped || departure != null) && !closed) {
             messages.forEach(message -> group.returned(this, message.source(), Reason.UNSENT));
         } else if (!closed) { // otherwise the group knows that the member has left
@@ -219,7 +221,9 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             if (delivered == max || !context.output.isWritable()) {
                 stopReason = StopReason.YIELDED;
                 return delivered;
-            } else if (qos == Qos.EXACTLY_ONCE && !isStored() && !isRemoved) { // its QoS has just changed
+            } else if (qos == Qos.EXACTLY_ONCE && !isStored() && !isRemoved) {
+                // The client has raised its QoS since the message came. A clean session may send a message with QoS 2
+                // only after it has left the group, or another member could get it too. So it goes back.
                 waiting.remove();
                 group.returned(this, next.source(), Reason.UNSENT);
             } else if (next.content().isGone()) {
@@ -277,6 +281,8 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             write(message, whole, qos, packetId);
             group.done(this, message.source());
         } else {
+            // One write moves the message from the session of the group to this session, so after a crash exactly one
+            // of them has it [MQTT5-4.8.2-4]. The client gets it only if that write has taken it.
             context.writer.add(message.taken(delivery));
             moving++;
             context.output.writeWhenMoved(outgoing(message, whole, qos, packetId), () -> isMoved(message, packetId));
@@ -334,7 +340,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
 
     /** The client does not acknowledge a message in time, perhaps of another subscription. Others get what waits for it. */
     void stall() {
-        // also the latest ones, which another member would otherwise get behind newer messages
+        // Also the messages that are not late yet, which another member would otherwise get behind newer messages.
         List.copyOf(unacknowledged.keySet()).forEach(this::giveBack);
         if (!stopped && departure == null && !waiting.isEmpty()) {
             stalled = true;

@@ -75,7 +75,9 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
     /** Revision up to which the retained messages were read: live messages up to it are duplicates. */
     long prefetchedUpTo;
 
-    /** Counts the live messages with RETAIN that were sent or skipped. Only compared for equality, so it may overflow. */
+    /**
+     * Counts the live messages with RETAIN that were sent or skipped. Only compared for equality, so it may overflow.
+     */
     int passedWithRetain;
 
     /** Null unless a long list of retained messages is read, or messages of it are awaited live. */
@@ -157,7 +159,7 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
             return Omission.DENIED;
         }
         // The last gateway may have sent the message, and crashed before it stored its position. QoS 0 means at most
-        // once, so the message is skipped (AbsenceTest#doesNotRepeatQos0OnAnotherGateway).
+        // once, so the message is skipped (QueueDeliveryTest#aMessageOfQos0FromTheAbsenceIsNotSent).
         if (qos == Qos.AT_MOST_ONCE && mayBeOfAbsence(stored, broker)) {
             return granted == Qos.AT_MOST_ONCE ? Omission.AWAY_AT_QOS_0 : Omission.STORED_WHILE_AWAY;
         }

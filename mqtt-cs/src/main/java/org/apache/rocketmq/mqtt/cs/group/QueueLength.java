@@ -19,7 +19,9 @@ final class QueueLength extends QueueReader {
     private static final int WINDOW = 1_024;
     private static final long FETCH_BYTES = 1 << 20;
 
-    /** A segment has at most this part of the messages, which limits both the memory and the error after an omission. */
+    /**
+     * A segment has at most this part of the messages, which limits both the memory and the error after an omission.
+     */
     private static final int SEGMENTS = 256;
 
     private final Runnable onGrowth;

@@ -3,6 +3,9 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -417,5 +420,32 @@ final class BrokerMergeTest {
         session.renewLease();
 
         assertThat(session.received()).containsExactly("m");
+    }
+
+    @Test
+    void givesUpNoBacklogWhileTheSessionWaitsForAWrite() {
+        readTheNewerOfTwoBacklogs();
+        session.delivery.context.output.writeWhenMoved(
+                OutgoingMessage.single(
+                        ScriptedSession.message("c", "waits", 0),
+                        Qos.AT_MOST_ONCE,
+                        0,
+                        new Delivery.Queued(ay.name(), "y", 0, 0),
+                        List.of(SubscriptionOptions.NONE)),
+                () -> true);
+
+        session.pass(BrokerMerge.LONGEST_WAIT);
+
+        assertThat(session.fakes.meters.count("mqtt_order_given_up")).isZero();
+    }
+
+    @Test
+    void aBrokerThatHasJoinedAfterACutDoesNotWaitAtIt() {
+        ay.store("unread", 0);
+        session.brokers.cuts.add(new StartPoint(Map.of("y", 110L)));
+
+        ax.storeAndRead("passes", 0);
+
+        assertThat(session.received()).containsExactly("passes");
     }
 }

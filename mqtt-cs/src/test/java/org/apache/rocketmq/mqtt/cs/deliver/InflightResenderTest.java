@@ -3,6 +3,9 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -146,5 +149,23 @@ final class InflightResenderTest {
         session.delivery.writabilityChanged();
 
         assertThat(isSent).isTrue();
+    }
+
+    @Test
+    void aPubRelThatIsAnsweredDuringAProbeIsNotSent() {
+        session.delivery.resumeReleases(SessionState.EMPTY.after(List.of(
+                new SessionChange.Sent(released(1)),
+                SessionField.UNANSWERED_RELEASE.put("id", 1),
+                SessionField.UNANSWERED_RELEASE.put("alone", 1))));
+        resume(released(1), released(2), released(3));
+
+        session.delivery.pubComp(2);
+        session.delivery.pubComp(1);
+
+        assertThat(session.received()).containsExactly("PUBREL 1", "PUBREL 3");
+    }
+
+    private Delivery released(int packetId) {
+        return new Delivery(packetId, Qos.EXACTLY_ONCE, true, old.source());
     }
 }

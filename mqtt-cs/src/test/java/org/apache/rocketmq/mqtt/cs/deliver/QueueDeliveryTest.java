@@ -3,6 +3,12 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.MessageWindow;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -391,6 +397,101 @@ final class QueueDeliveryTest {
         session.delivery.pubRec(4, () -> {});
 
         assertThat(session.writer.changes).containsExactly(new SessionChange.Released(4));
+    }
+
+    @Test
+    void aMessageOfQos0FromTheAbsenceIsNotSent() {
+        ScriptedSession.Queue away = session.queue("b", "x");
+        StartPoint from = session.brokers.recentPoint();
+        away.store("perhaps sent", 0);
+        away.store("kept", 1);
+        session.resume("b", 1, from, session.absence());
+
+        away.storeAndRead("new", 0);
+
+        assertThat(session.received()).containsExactly("kept", "new");
+    }
+
+    @Test
+    void aMessageThatWaitsOnlyForAPubAckNeedsNoWrite() {
+        ScriptedSession.PubAck ack = new ScriptedSession.PubAck();
+        session.delivery.follow(ack);
+        queue.storeAndRead("answer", 1);
+
+        ack.send();
+
+        assertThat(session.received()).containsExactly("answer");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMessageThatExpiresWhileItWaitsGoesOnlyToAnOutletThatTakesExpiredOnes(boolean takesExpired) {
+        session.client.takesExpired = takesExpired;
+        queue.storeUnannounced(
+                ScriptedSession.message("a", "m", 2).with(PublishProperties.NONE.expiringAt(session.millis() + 1)));
+        queue.read();
+        session.pass(Duration.ofMinutes(1));
+
+        session.writer.completeFlushes();
+
+        assertThat(session.received()).hasSize(takesExpired ? 1 : 0);
+    }
+
+    @Test
+    void tellsOfASentMessageOnlyIfAnotherClientHasPublishedIt() {
+        queue.storeUnannounced(
+                new Message(new TopicName("a"), Payload.EMPTY, Qos.AT_MOST_ONCE, false, ScriptedSession.CLIENT));
+        queue.read();
+        assertThat(session.delivery.takeSentForeign()).isNull();
+
+        queue.storeAndRead("foreign", 0);
+
+        assertThat(session.delivery.takeSentForeign()).isNotNull();
+    }
+
+    @Test
+    void recordsNothingAheadBeforeAMove() {
+        recordAhead();
+        new DeliveryMove(session.delivery).prepare();
+
+        queue.storeAndRead("stays in its queue", 2);
+
+        assertThat(session.writer.inFlight()).hasSize(ScriptedSession.WINDOW);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void anInheritedIdTakesAPlaceUnlessTheWindowHasOnlyOne(int window) {
+        try (ScriptedSession narrow =
+                new ScriptedSession(new Receiver(ScriptedSession.CLIENT, window, false, true, true, true))) {
+            narrow.delivery.window.inflight().reserveInherited(7);
+
+            assertThat(narrow.delivery.window.room()).isOne();
+        }
+    }
+
+    @Test
+    void aMessageThatIsReadWhileTheCursorLooksIsNotMissed() {
+        queue.storeAndRead("passed", 0);
+        long position = queue.store("m", 0);
+        queue.beforeUnreadFrom = () -> queue.window =
+                MessageWindow.emptyAt(0).append(queue.entries, Integer.MAX_VALUE, Long.MAX_VALUE);
+
+        assertThat(subscription.nextPosition("x")).isEqualTo(position);
+    }
+
+    @Test
+    void aMessageInFlightToTheClientAloneNeedsNoRuleButADeadLetterDoes() {
+        session.client.mayRepeat = false;
+        Delivery direct = new Delivery(
+                1,
+                Qos.AT_LEAST_ONCE,
+                false,
+                new Delivery.Queued(session.brokers.peerQueueOf(ScriptedSession.CLIENT), "x", 0, 100));
+        Message message = ScriptedSession.message("a", "m", 1);
+
+        assertThat(session.delivery.context.isDenied(direct, new StoredMessage(message, 0, 100, 0, 0))).isFalse();
+        assertThat(session.delivery.context.isDenied(direct, new StoredMessage(message, 0, 100, 0, 1))).isTrue();
     }
 
     /** The packet id 3 is reserved for the serial 2. */

@@ -207,6 +207,9 @@ final class ScriptedSession implements AutoCloseable {
         boolean isInBucket;
         long reached = -1;
 
+        /** What another thread does just before {@link #unreadFrom}. */
+        Runnable beforeUnreadFrom = () -> {};
+
         @Nullable
         Passed passed;
 
@@ -311,6 +314,7 @@ final class ScriptedSession implements AutoCloseable {
 
         @Override
         public long unreadFrom() {
+            beforeUnreadFrom.run();
             if (announced <= window.end()) {
                 return Long.MAX_VALUE;
             }
@@ -498,10 +502,11 @@ final class ScriptedSession implements AutoCloseable {
         boolean isWritable = true;
         boolean isFullAfterNext;
         boolean takesExpired;
+        boolean mayRepeat = true;
         long writableBytes = 1 << 20;
         Predicate<String> takesFrom = broker -> true;
 
-        /** Whether the client accepts a copy for so many subscriptions. */
+        /** A copy for more subscriptions is too large for the client. */
         int mostSubscriptions = Integer.MAX_VALUE;
 
         private final List<String> received = new ArrayList<>();
@@ -538,6 +543,11 @@ final class ScriptedSession implements AutoCloseable {
         @Override
         public boolean accepts(Message message, Qos qos, List<SubscriptionOptions> options) {
             return options.size() <= mostSubscriptions;
+        }
+
+        @Override
+        public boolean mayRepeat(TopicName topic, Qos qos, boolean isReplayed) {
+            return mayRepeat;
         }
 
         @Override

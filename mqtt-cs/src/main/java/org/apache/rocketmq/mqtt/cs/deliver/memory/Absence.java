@@ -87,7 +87,7 @@ public final class Absence {
         // The late answer also covers messages from after the CONNACK, which the client must get. So the time of the
         // message decides (AbsenceTest#deliversQos0AfterTheConnackAlthoughTheBrokerHasNotToldItsEnd). If the clock of
         // the broker is behind, new messages look old; the late answer ends that
-        // (AbsenceTest#deliversQos0OfASilentBrokerFromItsNextAnswerOnAtAnyTime).
+        // (SilentBrokerTest#aLateAnswerEndsTheAbsenceWithoutAFurtherRequest).
         return message.storedAtMillis() <= endMillis && message.commitLogOffset() < latestEnd.at(broker);
     }
 
