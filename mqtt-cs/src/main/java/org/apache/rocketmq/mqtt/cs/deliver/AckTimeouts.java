@@ -145,7 +145,7 @@ final class AckTimeouts {
         // A client that acknowledges or reads is only slow
         // (AckTimeoutsTest#aSlowClientThatMakesProgressGetsEachMessageOnceAndInOrder). If it is sending a long packet,
         // or the gateway does not read from it, its acknowledgements may be on their way, and this check does not count
-        // (AckTimeoutsTest#nothingTimesOutWhileTheGatewayDoesNotReadFromTheClient).
+        // (QueueDeliveryTest#aMessageIsRepeatedOnlyIfTheGatewayHasReadAllFromTheClient).
         if (inflight.acknowledgements() != acknowledgementsAtLastCheck || activity == LinkActivity.READING) {
             checkBusy(unchanged);
         } else if (activity != LinkActivity.SENDING && !context.output.mayHaveUnreadAcknowledgements()) {

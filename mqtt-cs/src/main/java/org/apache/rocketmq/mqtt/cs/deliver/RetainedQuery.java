@@ -267,7 +267,7 @@ final class RetainedQuery {
             return deduplicator.cameLive(message);
         }
         // A newer message of QoS 1 or 2 was in the queue of the stored session. An earlier connection may have got it,
-        // of which this deduplicator knows nothing (RetainedAfterReconnectTest#newerMessagesComeOnceAndInOrder).
+        // of which this deduplicator knows nothing.
         boolean isKeptBySession = message.qos().min(subscription.granted) != Qos.AT_MOST_ONCE;
         return (isResumed && isKeptBySession) || deduplicator.comesLive(message);
     }

@@ -502,13 +502,15 @@ final class OfferedMessagesTest {
 
     @Test
     void aMessageWithoutItsPlaceStaysInFlightAfterItsTimeout() {
-        try (ScriptedSession mqtt3 = new ScriptedSession(new Receiver(ScriptedSession.CLIENT, 2, true, false, true, true))) {
+        try (ScriptedSession mqtt3 =
+                new ScriptedSession(new Receiver(ScriptedSession.CLIENT, 2, true, false, true, true))) {
             Message message = ScriptedSession.message("a", "m", 1);
             mqtt3.delivery.offered.offer(
                     mqtt3.subscribe("a", 1),
                     new Offer(message, "x", mqtt3.nanos(), () -> {}, new CompletableFuture<>(), () -> true, -1));
 
-            IntStream.range(0, 5).forEach(i -> mqtt3.pass(ConnectSettings.builder().build().retryAfter()));
+            IntStream.range(0, 5)
+                    .forEach(i -> mqtt3.pass(ConnectSettings.builder().build().retryAfter()));
 
             assertThat(mqtt3.delivery.inFlight(1)).isNotNull();
         }

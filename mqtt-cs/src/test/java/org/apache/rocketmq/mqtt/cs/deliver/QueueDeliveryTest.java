@@ -3,12 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.common.model.PublishProperties;
-import org.apache.rocketmq.mqtt.common.model.Payload;
-import org.apache.rocketmq.mqtt.common.model.MessageWindow;
-import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +11,11 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.MessageWindow;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Serial;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -24,7 +23,9 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -474,8 +475,8 @@ final class QueueDeliveryTest {
     void aMessageThatIsReadWhileTheCursorLooksIsNotMissed() {
         queue.storeAndRead("passed", 0);
         long position = queue.store("m", 0);
-        queue.beforeUnreadFrom = () -> queue.window =
-                MessageWindow.emptyAt(0).append(queue.entries, Integer.MAX_VALUE, Long.MAX_VALUE);
+        queue.beforeUnreadFrom =
+                () -> queue.window = MessageWindow.emptyAt(0).append(queue.entries, Integer.MAX_VALUE, Long.MAX_VALUE);
 
         assertThat(subscription.nextPosition("x")).isEqualTo(position);
     }
@@ -490,8 +491,27 @@ final class QueueDeliveryTest {
                 new Delivery.Queued(session.brokers.peerQueueOf(ScriptedSession.CLIENT), "x", 0, 100));
         Message message = ScriptedSession.message("a", "m", 1);
 
-        assertThat(session.delivery.context.isDenied(direct, new StoredMessage(message, 0, 100, 0, 0))).isFalse();
-        assertThat(session.delivery.context.isDenied(direct, new StoredMessage(message, 0, 100, 0, 1))).isTrue();
+        assertThat(session.delivery.context.isDenied(direct, new StoredMessage(message, 0, 100, 0, 0)))
+                .isFalse();
+        assertThat(session.delivery.context.isDenied(direct, new StoredMessage(message, 0, 100, 0, 1)))
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMessageIsRepeatedOnlyIfTheGatewayHasReadAllFromTheClient(boolean hasUnread) {
+        Receiver receiver = new Receiver(ScriptedSession.CLIENT, 2, true, false, true, true);
+        try (ScriptedSession mqtt3 = new ScriptedSession(receiver)) {
+            mqtt3.client.hasUnread = hasUnread;
+            mqtt3.subscribe("a", 1);
+            mqtt3.queue("a", "x").storeAndRead("m", 1);
+
+            for (int i = 0; i < 5; i++) {
+                mqtt3.pass(ConnectSettings.builder().build().retryAfter());
+            }
+
+            assertThat(mqtt3.received()).hasSize(hasUnread ? 1 : 2);
+        }
     }
 
     /** The packet id 3 is reserved for the serial 2. */

@@ -370,7 +370,7 @@ final class ScriptedSession implements AutoCloseable {
         final List<CompletableFuture<Void>> checks = new ArrayList<>();
 
         /** What {@link #read} answers at a broker; otherwise it returns the entry. */
-        final Map<String, CompletableFuture<Optional<StoredMessage>>> reads = new HashMap<>();
+        final Map<String, CompletionStage<Optional<StoredMessage>>> reads = new HashMap<>();
 
         /** The ends of the logs that the brokers have told without a further request; null for the present ones. */
         @Nullable
@@ -502,6 +502,7 @@ final class ScriptedSession implements AutoCloseable {
         boolean isWritable = true;
         boolean isFullAfterNext;
         boolean takesExpired;
+        boolean hasUnread;
         boolean mayRepeat = true;
         long writableBytes = 1 << 20;
         Predicate<String> takesFrom = broker -> true;
@@ -548,6 +549,11 @@ final class ScriptedSession implements AutoCloseable {
         @Override
         public boolean mayRepeat(TopicName topic, Qos qos, boolean isReplayed) {
             return mayRepeat;
+        }
+
+        @Override
+        public boolean mayHaveUnreadAcknowledgements() {
+            return hasUnread;
         }
 
         @Override
