@@ -507,7 +507,7 @@ public final class RetainedSender extends MessageSource {
 
     /** @return false if the window is full */
     private boolean readPage(RetainedQuery query) {
-        // The page would occupy memory until the client answers (RetainedSenderTest#readsNoPageWhileTheWindowIsFull).
+        // The page would occupy memory until the client answers (RetainedQueryTest#aPageIsReadOnlyWhenTheWindowHasRoom).
         if (query.subscription.granted != Qos.AT_MOST_ONCE && window.room() == 0) {
             stopReason = StopReason.WINDOW_FULL;
             return false;
@@ -568,7 +568,7 @@ public final class RetainedSender extends MessageSource {
 
     private void retryLater(RetainedQuery query, Throwable fault) {
         // The metadata may be away for long, and live messages do not need it
-        // (RetainedPrefetchTest#deliversLiveMessagesIfTheStoreFails).
+        // (RetainedQueryTest#liveMessagesGoOnIfALaterPageCannotBeRead).
         withoutPage.forEach(RetainedQuery::readFailed);
         if (withoutPage.isEmpty()) {
             unansweredSince = null;
