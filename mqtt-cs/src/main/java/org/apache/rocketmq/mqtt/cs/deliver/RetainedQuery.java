@@ -112,11 +112,11 @@ final class RetainedQuery {
     /**
      * Whether the rest must follow a reconnect: a message may be sent with QoS 1 or 2, or has to wait.
      *
-     * @param canSend false while the socket is full, and after a drain has ended the deliveries, which still lets the
-     *     SUBACK out.
-     *     See {@code RetainedPrefetchTest#sendsTheRetainedMessagesOfASubscribeThatMeetsADrainAfterTheReconnect_MQTT_3_3_1_6}.
+     * @param canSend false while the socket is full, and after a drain has ended the deliveries
      */
     boolean isWorthStoring(boolean canSend) {
+        // A drain still lets the SUBACK out, so even messages of QoS 0 must follow on the next connection
+        // (RetainedPrefetchTest#sendsTheRetainedMessagesOfASubscribeThatMeetsADrainAfterTheReconnect_MQTT_3_3_1_6).
         return subscription.granted != Qos.AT_MOST_ONCE
                 && (page == null
                         || page.next() != null

@@ -507,7 +507,8 @@ public final class RetainedSender extends MessageSource {
 
     /** @return false if the window is full */
     private boolean readPage(RetainedQuery query) {
-        // The page would occupy memory until the client answers (RetainedQueryTest#aPageIsReadOnlyWhenTheWindowHasRoom).
+        // The page would occupy memory until the client answers
+        // (RetainedQueryTest#aPageIsReadOnlyWhenTheWindowHasRoom).
         if (query.subscription.granted != Qos.AT_MOST_ONCE && window.room() == 0) {
             stopReason = StopReason.WINDOW_FULL;
             return false;
