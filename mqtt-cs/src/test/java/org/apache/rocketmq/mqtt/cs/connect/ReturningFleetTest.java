@@ -318,4 +318,21 @@ final class ReturningFleetTest {
 
         assertThat(connected.payloads()).containsExactly("hello");
     }
+
+    @Test
+    void aClientThatLeavesWhileItsClaimWaitsSendsNoClaim() {
+        fakes.logins.shut();
+        TestClient leaving = begin("leaving");
+        gateway.pass(Duration.ofMillis(60));
+        takeAllPermits();
+        IntStream.range(0, PERMITS).forEach(i -> fakes.logins.carryOut(1));
+        gateway.run();
+        fakes.logins.open();
+        gateway.run();
+
+        leaving.drop();
+
+        assertThat(fakes.claims.size()).isEqualTo(PERMITS);
+        fakes.claims.open();
+    }
 }

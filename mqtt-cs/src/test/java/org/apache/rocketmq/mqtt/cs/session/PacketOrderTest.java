@@ -832,4 +832,85 @@ final class PacketOrderTest {
         assertThat(stored()).containsExactly("last", "will");
         open(fakes.finds);
     }
+
+    @Test
+    void aDisconnectThatDiscardsAWillDoesNotWaitForTheBroker() {
+        TestClient device = gateway.connect(device(PERSISTENT | WILL));
+        fakes.appends.shut();
+
+        device.send(publish("a", "last", 1, 1), disconnect());
+
+        assertThat(device.isOpen()).isFalse();
+        open(fakes.appends);
+        assertThat(stored()).containsExactly("last");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 60})
+    void aDisconnectThatEndsTheSessionDoesNotWaitForASubscribe(int expirySeconds) {
+        TestClient device = gateway.open();
+        device.send(Bytes5.resume("device", Bytes5.sessionExpiry(expirySeconds)));
+        fakes.routeAdds.shut();
+
+        device.send(Bytes5.subscribe(1, "a", 1), Bytes5.publish("b", "last", 1, 2));
+        device.send(Bytes5.disconnect(0, Bytes5.sessionExpiry(0)));
+
+        assertThat(device.isOpen()).isFalse();
+        assertThat(stored()).containsExactly("last");
+        open(fakes.routeAdds);
+    }
+
+    @Test
+    void aDisconnectThatWaitsTellsTheMetadataOfTheDiscardedWill_MQTT_3_14_4_3() {
+        fakes.fencesWills = true;
+        TestClient device = gateway.connect(device(PERSISTENT | WILL));
+        fakes.routeAdds.shut();
+
+        device.send(subscribe(1, "a", 1), disconnect());
+
+        assertThat(device.isOpen()).isTrue();
+        assertThat(fakes.foreignWills).containsExactly(new ClientId("device"));
+        open(fakes.routeAdds);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, PUBACK 1", "false, SUBACK 1 [0]"})
+    void aRequestBeforeAMalformedPacketIsAnswered(boolean isPublish, String answer) {
+        fakes.appends.shut();
+        fakes.routeAdds.shut();
+        client.send(isPublish ? publish("a", "m", 1, 1) : subscribe(1, "a", 0), frame(0x00));
+
+        open(fakes.appends);
+        open(fakes.routeAdds);
+
+        assertThat(client.received()).containsExactly(answer);
+        assertThat(client.isOpen()).isFalse();
+    }
+
+    @Test
+    void aSubscribeThatNeedsNoWriteIsAnsweredBehindAnUnsubscribe() {
+        TestClient device = gateway.connect(device(PERSISTENT));
+        device.subscribe("a", 1);
+        device.subscribe("b", 1);
+        fakes.writes.shut();
+
+        device.send(unsubscribe(2, "a"), subscribe(3, "b", 1));
+        open(fakes.writes);
+
+        assertThat(device.received()).containsExactly("UNSUBACK 2", "SUBACK 3 [1]");
+    }
+
+    @Test
+    void aRepeatedRetainedMessageOfQos2WaitsForEarlierMessages() {
+        TestClient device = gateway.connect(device(PERSISTENT));
+        device.send(retainOnce(0, 7, "old"));
+        device.drop();
+        fakes.appends.shut();
+
+        gateway.open().send(device(PERSISTENT), publish("b", "first", 1, 6), retainOnce(DUP, 7, "old"));
+
+        assertThat(fakes.lookedFor).hasValue(0);
+        open(fakes.appends);
+        assertThat(fakes.lookedFor).hasValue(1);
+    }
 }

@@ -119,4 +119,9 @@ final class Qos2FromMemoryTest {
     private InMemoryQueue queue() {
         return fakes.store.queue(fakes.store.queueOf(new TopicFilter("a")));
     }
+
+    @Test
+    void aMessageIsReadIfSessionsCannotStoreThatTheyHaveSentIt() {
+        assertSecondMessageFromMemory(false, () -> fakes.metadata.hasFormerFormats = true);
+    }
 }

@@ -251,4 +251,52 @@ final class ReservedPacketIdTest {
         assertThat(device.received()).containsExactly("CONNACK 0 present", "PUBREC 9");
         assertThat(stored()).containsExactly("m");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReservationDoesNotReplaceTheKeyOfAnUnreleasedMessage_MQTT_4_3_3_2(boolean isOfEarlierConnection) {
+        device.send(CONNECT, publish("a", "m", 2, 3));
+        if (isOfEarlierConnection) {
+            device.drop();
+            device = old.open();
+            device.send(CONNECT);
+        }
+        for (int packetId = 1; packetId <= 2; packetId++) {
+            device.send(publish("a", "early", 2, packetId));
+            device.send(pubRel(packetId));
+        }
+        crash();
+
+        device.send(CONNECT, publishAgain("a", "m", 2, 3));
+
+        assertThat(stored()).containsExactly("m");
+    }
+
+    @Test
+    void aSecondPubRelKeepsTheReservation() {
+        device.send(CONNECT, publish("a", "early", 2, 1), publish("a", "early", 2, 2));
+        device.send(pubRel(1));
+        String key = fakes.metadata.state(DEVICE).received().get(3);
+
+        device.send(pubRel(2));
+
+        assertThat(fakes.metadata.state(DEVICE).received()).containsEntry(3, key);
+    }
+
+    @Test
+    void nothingIsReservedBehindTheLastPacketId() {
+        connectAndComplete(65_534, 65_535);
+
+        assertThat(recordedIds()).isEmpty();
+    }
+
+    @Test
+    void aPubRelFreesThePacketIdOfAnEarlierConnection() {
+        device.send(CONNECT, publish("a", "m", 2, 9));
+        crash();
+
+        device.send(CONNECT, pubRel(9));
+
+        assertThat(recordedIds()).isEmpty();
+    }
 }

@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
@@ -33,6 +34,7 @@ import org.apache.rocketmq.mqtt.cs.persist.LastChanges;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client moves from one node to another. */
@@ -653,5 +655,192 @@ final class TakeoverTest {
             assertThat(young.received()).containsExactly("CONNACK 0 present");
             assertThat(stored()).containsExactly("read");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theClaimOfAClosedConnectionLastsWhileItsMessageOrWillIsHeld(boolean hasWill) {
+        TestClient client = here.connect(hasWill ? Bytes.connectWithWill("c", "status", "will") : connect("c"));
+        fakes.hold = new CompletableFuture<>();
+        fakes.appends.shut();
+        if (!hasWill) {
+            client.send(publish("a", "held"));
+        }
+        fakes.releases.shut();
+
+        client.drop();
+        assertThat(fakes.releases.size()).isZero();
+        fakes.hold.complete(null);
+        fakes.appends.open();
+        here.run();
+
+        assertThat(fakes.releases.size()).isOne();
+        fakes.releases.open();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, true, true, true",
+        "true, false, true, true",
+        "false, true, true, true",
+        "false, false, true, false",
+        "true, true, false, false"
+    })
+    void asksForANewQuestionOnlyAfterAHoldAndWithASureLease(
+            boolean holdsAtFirst, boolean holdsAtLast, boolean isLeaseSure, boolean asksAgain) {
+        fakes.appends.shut();
+        here.connect("c").send(publish("a", "unfinished"));
+        fakes.hold = holdsAtFirst ? new CompletableFuture<>() : CompletableFuture.completedFuture(null);
+        CompletableFuture<Payload> answered = takeOver(1_000);
+
+        fakes.hold = holdsAtLast ? new CompletableFuture<>() : CompletableFuture.completedFuture(null);
+        fakes.member.leaseIsSure(isLeaseSure);
+        here.pass(PATIENCE);
+
+        assertThat(answered).isCompletedWithValueMatching(answer -> LastChanges.asksAgain(answer) == asksAgain);
+        fakes.appends.open();
+        expire();
+    }
+
+    private TestClient withAMessageInFlight() {
+        TestClient client = here.connect(connect("MQTT", 4, 0, 0, text("c")));
+        client.subscribe("a", 1);
+        here.store("a", "m", 1);
+        return client;
+    }
+
+    @Test
+    void aClaimEndsWithoutChangesThatTheMetadataRefuses() {
+        TestClient client = withAMessageInFlight();
+        fakes.releases.shut();
+        client.drop();
+
+        fakes.releases.refuse(0);
+        here.run();
+
+        assertThat(fakes.releases.size()).isOne();
+        fakes.releases.open();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 1"})
+    void aReplacedConnectionWritesItsChangesItselfIfItsLeaseIsInDoubt(boolean isLeaseSure, int releases) {
+        withAMessageInFlight();
+        fakes.member.leaseIsSure(isLeaseSure);
+        fakes.releases.shut();
+
+        assertThat(takeOver(1_000)).isNotDone();
+        here.pass(Duration.ofMillis(100));
+
+        assertThat(fakes.releases.size()).isEqualTo(releases);
+        fakes.releases.open();
+        expire();
+    }
+
+    @Test
+    void aTakeoverShortensTheWaitOfAStop() {
+        TestClient client = withAMessageInFlight();
+        client.fire(EndRequest.STOP);
+
+        CompletableFuture<Payload> answered = takeOver(1_000);
+        here.pass(Duration.ofMillis(100));
+
+        assertThat(answered).isCompleted();
+        assertThat(here.count("mqtt_disconnects", "reason", "taken_over")).isOne();
+        expire();
+    }
+
+    @Test
+    void theLossOfTheLeaseEndsAConnectThatWaitsForAnotherNode() {
+        thereAnswers();
+        answer = new CompletableFuture<>();
+        TestClient client = connectFromThere();
+
+        fakes.metadata.takenForDead();
+        answer.complete(Payload.EMPTY);
+        here.run();
+
+        assertThat(client.received()).isEmpty();
+        assertThat(client.isOpen()).isFalse();
+    }
+
+    @Test
+    void doesNotAskANodeThatHasNeitherALeaseNorALink() {
+        fakes.cluster.kill("there");
+
+        assertThat(connectFromThere().received()).containsExactly("CONNACK 0");
+        assertThat(here.count("mqtt_takeovers")).isZero();
+    }
+
+    private TestClient waitsForItsLogin() {
+        fakes.logins.shut();
+        TestClient client = here.open();
+        client.send(connect("c"));
+        here.pass(LaterConnections.LONG_WAIT);
+        fakes.routes.addPeerElsewhere(C, "there");
+        return client;
+    }
+
+    @Test
+    void aSlowLoginDoesNotTakeOverALaterConnectionAtAnotherNode() {
+        try (TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder())) {
+            TestClient abandoned = waitsForItsLogin();
+            TestClient present = second.open();
+            present.send(connect("c"));
+            fakes.logins.carryOut(1);
+            second.run();
+
+            fakes.logins.open();
+            here.run();
+            second.run();
+            here.run();
+
+            assertThat(abandoned.received()).isEmpty();
+            assertThat(abandoned.isOpen()).isFalse();
+            assertThat(present.received()).containsExactly("CONNACK 0");
+            fakes.routes.removePeerElsewhere(C, "there");
+        }
+    }
+
+    @Test
+    void aSlowLoginDoesNotAskANodeWithoutALeaseForALaterConnection() {
+        TestClient client = waitsForItsLogin();
+        fakes.cluster.kill("there");
+
+        fakes.logins.open();
+        here.run();
+
+        assertThat(client.received()).containsExactly("CONNACK 0");
+        fakes.routes.removePeerElsewhere(C, "there");
+    }
+
+    @Test
+    void aRepetitionDoesNotWaitForASenderThatHasLostItsLease() {
+        try (TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder())) {
+            repeatASlowSendAt(second);
+            fakes.claimBarriers.shut();
+
+            fakes.cluster.kill("here");
+            second.pass(PATIENCE);
+
+            assertThat(fakes.lookedFor).hasValue(1);
+            fakes.appendAnswers.open();
+        }
+    }
+
+    @Test
+    void aRepetitionWaitsForASlowSendOfTheSameGateway_MQTT_4_3_3_2() {
+        TestClient old = here.connect(connect("MQTT", 4, 0, 0, text("c")));
+        fakes.appendAnswers.shut();
+        old.send(publish("a", "m", 2, 1));
+        TestClient young = here.open();
+
+        young.send(connect("MQTT", 4, 0, 0, text("c")), publishAgain("a", "m", 2, 1));
+        here.pass(PATIENCE);
+        assertThat(fakes.lookedFor).hasValue(0);
+        fakes.appendAnswers.open();
+        here.pass(PATIENCE);
+
+        assertThat(young.received()).containsExactly("CONNACK 0 present", "PUBREC 1");
     }
 }

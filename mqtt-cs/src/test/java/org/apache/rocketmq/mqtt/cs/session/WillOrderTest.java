@@ -257,4 +257,30 @@ final class WillOrderTest {
         late.send(subscribe(1, "status", 0));
         assertThat(late.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 retain status " + payload);
     }
+
+    private TestClient resumeBeforeItsWill(String filter) {
+        byte[] stored = connect("MQTT", 4, 0x04, 0, text("device"), text("status"), text("offline"));
+        gateway.connect(stored).subscribe(filter, 0);
+        fakes.appends.shut();
+        TestClient back = gateway.open();
+        back.send(stored);
+        return back;
+    }
+
+    @Test
+    void aSessionThatDoesNotSubscribeToItsWillIsResumedAtOnce() {
+        assertThat(resumeBeforeItsWill("commands").received()).containsExactly("CONNACK 0 present");
+        fakes.appends.open();
+    }
+
+    @Test
+    void aSessionThatEndsWhileItWaitsForItsWillIsNotResumed() {
+        resumeBeforeItsWill("status").drop();
+        fakes.ends.shut();
+
+        fakes.appends.open();
+        gateway.run();
+
+        assertThat(fakes.ends.size()).isZero();
+    }
 }

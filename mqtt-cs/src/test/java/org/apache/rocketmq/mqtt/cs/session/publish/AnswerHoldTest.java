@@ -127,4 +127,18 @@ final class AnswerHoldTest {
         assertThat(device.received())
                 .containsExactly("PUBLISH q1 id=1 command waiting", "PUBACK 7", "PUBLISH q1 id=2 command answer");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFailureOfTheClusterEndsTheWaitForAReportThatSubscribersHave(boolean isOfBroker) {
+        report();
+        offerReport();
+        gateway.store("command", "answer", 1);
+        fakes.brokersHaveFailed = isOfBroker;
+        fakes.member.leaseIsSure(isOfBroker);
+
+        gateway.pass(AnswerHold.PATIENCE);
+
+        assertThat(device.payloads()).containsExactly("answer");
+    }
 }

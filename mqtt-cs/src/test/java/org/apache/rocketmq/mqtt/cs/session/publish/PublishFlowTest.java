@@ -2,10 +2,13 @@
 package org.apache.rocketmq.mqtt.cs.session.publish;
 
 import static org.apache.rocketmq.mqtt.cs.Bytes.disconnect;
+import static org.apache.rocketmq.mqtt.cs.Bytes.frame;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pingReq;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubRel;
 import static org.apache.rocketmq.mqtt.cs.Bytes.publish;
 import static org.apache.rocketmq.mqtt.cs.Bytes.publishAgain;
+import static org.apache.rocketmq.mqtt.cs.Bytes.text;
+import static org.apache.rocketmq.mqtt.cs.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -13,12 +16,15 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class PublishFlowTest {
 
@@ -278,5 +284,41 @@ final class PublishFlowTest {
         gateway.run();
         assertThat(gateway.count("mqtt_disconnects", "reason", "store_failed")).isZero();
         fakes.appends.open();
+    }
+
+    private TestClient publisherOfMqtt5() {
+        TestClient device = gateway.open();
+        device.send(Bytes5.connect("device"));
+        device.ignore();
+        return device;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, PUBACK 7", "2, PUBREC 7"})
+    void aClientOfMqtt5GoesOnAfterAMessageThatTheStoreRefuses_MQTT5_4_3_3_9(int qos, String answer) {
+        TestClient device = publisherOfMqtt5();
+        fakes.appends.shut();
+        device.send(Bytes5.publish("a", "refused", qos, 7));
+
+        fakes.appends.refuse(0);
+        fakes.appends.open();
+        gateway.run();
+        assertThat(device.receivedBytes()).as("quota exceeded").contains("000797");
+        device.send(Bytes5.publish("a", "next", qos, 7));
+
+        assertThat(device.received()).containsExactly(answer);
+        assertThat(stored()).containsExactly("next");
+    }
+
+    @Test
+    void aRefusalClosesTheConnectionOfMqtt3() {
+        fakes.appends.shut();
+        client.send(publish("a", "refused", 1, 7));
+
+        fakes.appends.refuse(0);
+        gateway.run();
+
+        assertThat(client.received()).isEmpty();
+        assertThat(client.isOpen()).isFalse();
     }
 }

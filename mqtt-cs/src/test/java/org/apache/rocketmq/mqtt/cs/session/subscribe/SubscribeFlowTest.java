@@ -388,4 +388,17 @@ final class SubscribeFlowTest {
                 .containsExactly("2", "3");
         fakes.routes.remove(knownToPublisher);
     }
+
+    @Test
+    void doesNotRepeatAFailedStepAfterTheEndOfTheSession() {
+        TestClient device = gateway.connect("device");
+        fakes.routeAdds.shut();
+        device.send(subscribe(1, "a", 0));
+        fakes.routeAdds.fail(0);
+        device.drop();
+
+        gateway.pass(Duration.ofSeconds(1));
+
+        assertThat(fakes.routeAdds.size()).isZero();
+    }
 }
