@@ -613,7 +613,7 @@ public final class PublishFlow {
     /** The metadata refuses the retained message of a connection that another one has replaced. */
     private boolean isFenced(Message message, Throwable fault) {
         GatewayException cause = GatewayException.of(fault);
-        return permit.hasEnded()
+        return (claim.isTakenOver() || claim.hasLostLease() || connection.hasEnded())
                 && message.retain()
                 && cause.category() == Category.REFUSED
                 && cause.quota() == null

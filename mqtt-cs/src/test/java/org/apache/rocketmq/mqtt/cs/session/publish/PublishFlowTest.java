@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.PortControl;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
@@ -320,5 +321,21 @@ final class PublishFlowTest {
 
         assertThat(client.received()).isEmpty();
         assertThat(client.isOpen()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, true", "4, false", "5, true", "5, false"})
+    void aRefusedRetainedMessageClosesItsConnection(int version, boolean byBroker) {
+        TestClient device = version == 5 ? publisherOfMqtt5() : client;
+        byte[] properties = version == 5 ? Bytes5.properties() : new byte[0];
+        PortControl refusing = byBroker ? fakes.appends : fakes.puts;
+        refusing.shut();
+        device.send(frame(0x33, text("a"), Bytes.number(7), properties, utf8("m")));
+
+        refusing.refuse(0);
+        gateway.run();
+
+        assertThat(device.isOpen()).isFalse();
+        assertThat(gateway.count("mqtt_disconnects", "reason", "store_failed")).isOne();
     }
 }
