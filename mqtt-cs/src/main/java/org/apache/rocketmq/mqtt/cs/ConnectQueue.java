@@ -102,6 +102,8 @@ public final class ConnectQueue {
         public void await(Step next, Runnable then) {
             step = next;
             boolean hasPermit = logins.remove(this);
+            // A login passes its permit on to its claim. Any other step begins at once only if no connection waits
+            // before it.
             if (hasPermit || (makeRoom() && first() == null && !(next == Step.HANDSHAKE && isStartPlanned))) {
                 begin(then);
                 return;
@@ -214,6 +216,11 @@ public final class ConnectQueue {
         return loop.ticker().nanoTime();
     }
 
+    /**
+     * Takes the permits back from slow logins if none is free, and returns whether a further CONNECT may begin.
+     * Otherwise a slow password service would keep all clients out.
+     * See {@code ReturningFleetTest#silentClientsAndWaitingLoginsLetOthersIn}.
+     */
     private boolean makeRoom() {
         while (logins.size() + claims >= permits.count() && !logins.isEmpty() && nanosUntilExpiry() <= 0) {
             logins.remove(logins.iterator().next());
@@ -225,7 +232,11 @@ public final class ConnectQueue {
         return logins.iterator().next().sinceNanos + LOGIN_NANOS - now();
     }
 
-    /** The oldest, unless its client is about to give up. The newest can then still be served in time. */
+    /**
+     * The oldest, unless its client is about to give up. The newest can then still be served in time. With the oldest
+     * first, a long queue would serve only clients that have just left.
+     * See {@code ReturningFleetTest#admitsTheNewestFirstWhenTheOldestIsAboutToGiveUp}.
+     */
     private @Nullable Ticket first() {
         for (TreeMap<Long, Ticket> tickets : waiting) {
             if (!tickets.isEmpty()) {

@@ -63,8 +63,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles the first packet of a connection: authenticates the client, acquires its session, and then replaces itself
- * with a {@link SessionHandler}. Both steps wait in the {@link ConnectQueue}. Packets that the client sends meanwhile stay undecoded. A refused CONNECT changes no
- * stored state. Event loop only.
+ * with a {@link SessionHandler}. Both steps wait in the {@link ConnectQueue}. Packets that the client sends meanwhile
+ * stay undecoded. A refused CONNECT changes no stored state.
+ *
+ * <p>The client can leave, time out or be taken over during each step. So each callback checks the {@link Phase} before
+ * it goes on. Event loop only.
  */
 public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
@@ -86,8 +89,16 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
     private long addedAt;
     private long connectedAt;
+
+    /**
+     * The count of changes of users when the login began. A later change has not found this connection, so the login is
+     * checked again.
+     */
     private int userChanges;
+
+    /** The gateway stops, and has asked for a move during the login. The session moves as soon as it exists. */
     private boolean mustMove;
+
     private @Nullable Future<?> timeout;
     private @Nullable SessionOwnership ownership;
     private @Nullable PendingLogin login;
@@ -114,6 +125,8 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         this.inbound = inbound;
         this.properties = new ConnAckProperties(node.settings(), node.permissions());
         this.tenants = new TenantCheck(node.devices().tenants(), channel);
+        // The queue can see that a client has given up only if its socket reports the end, and no unread packet is
+        // before that.
         this.ticket = loop.connects().newTicket(() -> ConnectQueue.reportsEnd(channel) && !inbound.hasUnread());
     }
 
@@ -128,6 +141,8 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         FrontConnection.Handover handover = channel instanceof FrontConnection front ? front.takeHandover() : null;
+        // A connection that has moved before its CONNECT has an empty ticket, and begins like a new connection.
+        // (MoveTest#movesBeforeTheConnectAndAfterALogin)
         if (handover != null && !handover.ticket().isEmpty()) {
             ctx.pipeline().replace(this, "arrival", new Arrival(loop, channel, inbound, handover));
             return;
@@ -167,6 +182,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
             node.meters().violated(fault, clientId, address());
             String detail = fault.kind().tag() + ": " + fault.detail();
             report(RefusedConnects.reasonOf(fault), fault.detail());
+            // Only a client of MQTT 5.0 has a size here. MQTT 3.x has no return code for a fault, and gets no answer.
             long maxSize = Math.max(fault.maxAnswerSize(), maxAnswerSize);
             OutgoingPacket answer = maxSize == 0
                     ? null
@@ -205,6 +221,8 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
             pending.stopWaiting();
             PortCall.run(() -> logIn(connect, credentials, pending), new ChannelOwner(channel));
         });
+        // The time in the queue does not count for connectTimeoutMs: a client that we refused would only join the queue
+        // again. (ReturningFleetTest#theWaitDoesNotCountForTheTimeOut)
         if (ticket.isWaiting()) {
             pending.startWaiting(ticket::release);
         }
@@ -305,7 +323,9 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
     private void authenticated(Verdict verdict, ConnectAuthentication authentication, Connect connect, ClientId id) {
         if (!(verdict instanceof Accepted)) {
-            countAuthFailure(id); // even if the client has hung up: it may be guessing passwords
+            // Even if the client has hung up: it may be guessing passwords.
+            // (RejectedConnectTest#countsAGuessEvenIfTheClientHangsUp)
+            countAuthFailure(id);
         }
         if (phase != Phase.CHECKING) {
             return;
@@ -343,6 +363,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         ClientId required = accepted.client();
+        // The credentials are for one client id. A client that has sent no id gets that id; any other id is refused.
         if (required != null
                 && !required.equals(requested)
                 && !connect.clientId().isEmpty()) {
@@ -357,13 +378,16 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         Will sent = willOf(connect, person);
         Refusal refusal = sent == null ? null : checkWill(person, sent);
         Will will = refusal == null ? sent : null;
+        // With dropsDenied, a denied will is dropped like a denied message, and the client connects without it.
         if (sent != null
                 && refusal != null
                 && !(refusal.kind() == Refusal.Kind.NOT_AUTHORIZED
                         && node.settings().protocol().dropsDenied())) {
             report(RefusalReason.WILL_DENIED, Tenant.local(sent.topic().value()));
             end(Result.NOT_AUTHORIZED, "will not allowed");
-        } else if (!node.expectsMetadata()) { // the request would wait until the client gives up
+        } else if (!node.expectsMetadata()) {
+            // The claim would wait until the client gives up. After a refusal, the client can try another gateway at
+            // once. (MetadataOutageTest#refusesNewClientsAtOnceWithoutAValidLease)
             end(Result.UNAVAILABLE, "no contact with the metadata");
         } else if (!refuseIfLimited(node.connectionLimiter().countConnect(id, address(), now()))) {
             unlessOvertaken(id, () -> acquireSession(connect, person, will, authentication, accepted));
@@ -397,7 +421,15 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         return held.plusNanos(now() - (held.isZero() ? connectedAt : addedAt));
     }
 
-    /** Had this CONNECT not waited, a connection that the client has made since would have taken it over. */
+    /**
+     * A CONNECT waits for a slow login, in the queue or at a front. The device gives up without closing its socket, and
+     * connects again. If the old CONNECT claimed the session now, it would close the connection that the device uses.
+     * So a CONNECT that has waited long first asks {@link LaterConnections}.
+     * See {@code ReturningFleetTest#anAttemptThatHasWaitedDoesNotTakeOverALaterOne}.
+     *
+     * <p>A CONNECT that a front has held always asks, because the routes of this gateway may not show the later
+     * connection yet. See {@code HandoverTest#aHeldConnectWaitsUntilItKnowsOfALaterConnection}.
+     */
     private void unlessOvertaken(ClientId id, Runnable acquire) {
         boolean wasHeld =
                 channel instanceof FrontConnection front && !front.heldFor().isZero();
@@ -430,6 +462,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         int keepAlive = properties.keepAliveSeconds(connect);
         PacketProperties answer = properties.of(connect, person);
         authentication.addTo(answer);
+        // Checked before the claim, which would close the client's other connection and may delete its session.
         if (dialect.isMqtt5() && refuseIfTooLarge(new ConnAck(ReturnCode.ACCEPTED, false, answer).size())) {
             return;
         }
@@ -464,6 +497,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                     }
                 },
                 fault -> {
+                    // The gateway is to blame, so the attempt does not count as flapping.
                     node.connectionLimiter().forgive(person.client());
                     notAcquired(fault);
                 });
@@ -519,9 +553,13 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
     @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
     private void timedOut() {
-        // The wait for its turn is no reason to refuse a client, which would only join the queue again.
+        // The wait of the claim for a permit does not count either, unless the metadata is away and no permit will
+        // return. (ReturningFleetTest#theWaitForATurnAfterASlowLoginIsNoTimeOut)
+        // (ReturningFleetTest#aClaimThatWaitsForAPermitTimesOutWithoutTheMetadata)
         long left = nanosLeft() + (node.expectsMetadata() ? ticket.waitedForClaimNanos() : 0);
         if (left > 0 && phase != Phase.DONE) {
+            // While the claim waits, the time left does not shrink. A short rest would make the timer fire again and
+            // again.
             setTimeout(
                     ticket.isWaiting() && phase == Phase.CLAIMING ? Math.max(left, TimeUnit.SECONDS.toNanos(1)) : left);
             return;
@@ -562,7 +600,10 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
             report(Opening.of(channel).clientLeft());
         }
         if (answer == null && ownership != null && channel instanceof FrontConnection) {
-            ownership.afterAnswer(channel::close); // until then, the front holds the client's next attempt back
+            // The client has left while its claim is under way. The front holds the client's next CONNECT back until
+            // this channel closes. Otherwise this claim could reach the metadata second, and close the next connection.
+            // (MoveObstaclesTest#anAbandonedConnectStaysOpenAtTheFrontUntilItsClaimIsAnswered)
+            ownership.afterAnswer(channel::close);
         } else if (answer == null) {
             channel.close();
         } else {
@@ -597,7 +638,9 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
             login.end();
         }
         if (ownership != null) {
-            ownership.cancel(); // its claim keeps the permit until it is answered
+            // A claim that was sent keeps its permit until it is answered, because the metadata still has that work to
+            // do. (ReturningFleetTest#aClaimKeepsItsPermitWhenItsClientHasLeft)
+            ownership.cancel();
         } else {
             ticket.release();
         }
@@ -606,6 +649,9 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        // The claim was granted, and is lost while this connection waits for the end of an older connection.
+        // (TakeoverTest#answersAThirdNodeAfterTheFirstHasAnswered)
+        // (TakeoverTest#theLossOfTheLeaseEndsAConnectThatWaitsForAnotherNode)
         if (event == EndRequest.TAKEN_OVER || event == EndRequest.LEASE_LOST) {
             end(Result.OVERTAKEN, "the client has connected again");
         } else if (event == EndRequest.STOP) {

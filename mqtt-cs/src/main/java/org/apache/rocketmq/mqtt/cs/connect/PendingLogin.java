@@ -77,6 +77,7 @@ final class PendingLogin implements LoginAttempt {
                 return;
             }
         }
+        // The login has ended on another thread before it joined the queue, so end() had nothing to withdraw.
         withdraw.run();
     }
 
@@ -88,7 +89,10 @@ final class PendingLogin implements LoginAttempt {
         }
     }
 
-    /** The time until the caller must ask again; not positive if the login has timed out. */
+    /**
+     * The time until the caller must ask again; not positive if the login has timed out. Finished waits extend the
+     * time. During a wait, only {@link #MAX_TIMEOUTS} limits it.
+     */
     synchronized long nanosLeft(long openedAt, long timeoutNanos) {
         long age = nanoClock.getAsLong() - openedAt;
         return withdraw == null

@@ -81,7 +81,7 @@ final class BatchWriter implements SessionWriter {
         return next;
     }
 
-    /** The write has failed, or its result will not be known. */
+    /** The write has failed, or its result will not be known. Its changes go back in front of the later changes. */
     private void takeBack() {
         if (current != null) {
             current.append(next());
@@ -124,8 +124,9 @@ final class BatchWriter implements SessionWriter {
     @Override
     public void progressed(QueueProgress progress) {
         next().addProgress(progress);
-        if (next().movedQueues() >= Slices.SIZE
-                && !isDue) { // what is not written must fit into the answer to a takeover
+        // What is not written must fit into the answer to a takeover, so a session with many busy queues does not wait
+        // for the timer.
+        if (next().movedQueues() >= Slices.SIZE && !isDue) {
             isDue = true;
             PortCall.execute(timer.loop, this::writeNow);
         }
@@ -160,11 +161,13 @@ final class BatchWriter implements SessionWriter {
         if (next != null && !next.isEmpty()) {
             boolean isFirst = !next.hasWaiters();
             CompletionStage<Void> written = next.whenWritten();
+            // A task, so that the packets of one read share the write. (SessionWriterTest#flushesOfOneTaskShareAWrite)
             if (isFirst) {
                 PortCall.execute(timer.loop, this::writeNow);
             }
             return written;
         }
+        // Nothing is new, but the caller's changes may be in the write that is under way.
         return current != null ? current.whenWritten() : CompletableFuture.completedStage(null);
     }
 
@@ -180,6 +183,8 @@ final class BatchWriter implements SessionWriter {
     }
 
     private void writeTo(Sessions.Pack pack) {
+        // Only one write is under way, so that the changes reach the store in their order. This write follows it at
+        // once. (SessionWriterTest#flushDuringAWriteFollowsItAtOnce)
         isDue = current != null || pause != null;
         if (closed || isDue || waitingForRetry || next == null) {
             return;
@@ -187,7 +192,9 @@ final class BatchWriter implements SessionWriter {
         ChangeBatch batch = next;
         next = null;
         if (batch.isEmpty()) {
-            batch.written(); // its changes have cancelled each other: a message was sent and acknowledged
+            // The changes have cancelled each other: a message was sent and acknowledged. A flush may still be waiting.
+            // (PacketOrderTest#anUnsubscribeIsAnsweredIfTheChangesBeforeItCancelEachOther)
+            batch.written();
             return;
         }
         begunAtNanos = timer.loop.ticker().nanoTime();
@@ -214,15 +221,19 @@ final class BatchWriter implements SessionWriter {
         if (!closed) {
             awaitPubRecs(done.sentExactlyOnce());
             done.written();
-            if (isDue) { // other changes wait for the timer, or a busy session would write without a pause
+            // Other changes wait for the timer, or a busy session would write without a pause.
+            // (SessionWriterTest#changeDuringAWriteWaitsForTheNextCommit)
+            if (isDue) {
                 writeNow();
             }
         }
     }
 
     /**
-     * Lets the PUBRECs of messages that are sent together share the next write. If it began with the first, the others
-     * would wait for two writes, and so would each later window. The pause is at most half as long as the last write.
+     * Several messages of QoS 2 are sent after this write, and each PUBREC needs a write before its PUBREL. If the
+     * first PUBREC began a write, the others would wait for two writes, and so would each later window. So the next
+     * write pauses for all of them, at most half as long as the last write took.
+     * See {@code RecordedAheadTest#pubRecsOfSeparateReadsShareTheWriteAfterASlowOne}.
      */
     private void awaitPubRecs(int count) {
         long nanos = Math.min(
@@ -244,6 +255,7 @@ final class BatchWriter implements SessionWriter {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
     private void failed(Throwable fault) {
+        // close() has taken the batch back, and given its changes to the end of the claim.
         if (closed) {
             return;
         }

@@ -19,10 +19,14 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last changes of the stored sessions of this node, for the claim that follows. That claim can reach the metadata
- * before the end of the old one, which then has no effect and does not say so. Therefore the changes stay after the end,
- * until newer ones need the memory. Safe for
- * any thread.
+ * The last changes of the stored sessions of this node, for the claim that follows.
+ *
+ * <p>A client disconnects, and connects again at once. Its new claim reaches the metadata before the release of the old
+ * claim. The release then has no effect, and its answer does not say so. Without its changes, the client would get
+ * acknowledged messages again. So they stay here after the release, until newer changes need the memory.
+ * See {@code ReconnectTest#releaseWithoutEffectMayBeAnsweredBeforeTheClaim}.
+ *
+ * <p>Safe for any thread.
  */
 public final class UnwrittenChanges {
 
@@ -64,6 +68,8 @@ public final class UnwrittenChanges {
     /** A claim is requested. The caller completes the result after {@link #claimed}, or after a failure. */
     public CompletableFuture<Void> claimRequested(ClientId client, boolean cleanStart) {
         Map.Entry<Claim, Last> last = entryBefore(new Claim(client, Long.MAX_VALUE));
+        // The new claim cannot fence a claim that is over, so it must not apply that claim's end of the session.
+        // (EndedSessionTest#keepsASessionThatBeganElsewhereAfterTheEnd)
         if (last != null && (last.getValue().hasEnded || last.getValue().isFollowedElsewhere)) {
             last.getValue().isFollowedHere = true;
         }
@@ -150,11 +156,16 @@ public final class UnwrittenChanges {
      * caller must close it.
      */
     public CompletionStage<LastChanges> before(Claim later) {
-        CompletableFuture<Void> answered = requested.get(later.client()); // one of them may be the last
+        // The claim before the later one may be a claim of this node whose answer has not arrived. It inherits changes,
+        // and passes them on. (ReconnectTest#connectionWithoutConnackPassesTheChangesOn)
+        CompletableFuture<Void> answered = requested.get(later.client());
         return answered == null ? knownBefore(later) : answered.thenCompose(all -> knownBefore(later));
     }
 
-    /** The same without the claims that are only requested. Without the metadata, their answers would keep the client waiting. */
+    /**
+     * Like {@link #before}, but does not wait for requested claims. Without the metadata, they get no answer, and the
+     * client would wait. See {@code UnwrittenChangesTest#tellsTheKnownChangesWhileAClaimHasNoAnswer}.
+     */
     public CompletionStage<LastChanges> knownBefore(Claim later) {
         Map.Entry<Claim, Last> last = entryBefore(later);
         return last == null

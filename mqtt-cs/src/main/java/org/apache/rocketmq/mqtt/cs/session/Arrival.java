@@ -103,6 +103,8 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
             return;
         }
         String client = ticket.claim().client().value();
+        // Without the metadata, the request for the claim would use up the time of the move. The front can try another
+        // gateway. (MoveObstaclesTest#aGatewayWithoutASureLeaseGivesTheTicketBack)
         if (!node.sessions().canPark() || !node.ports().nodes().isLeaseSure()) {
             decline(client, "the metadata is not available");
             return;
@@ -119,6 +121,8 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
     }
 
     private void routeAdded(TopicFilter filter, Ticket ticket) {
+        // The arrival has ended while the route was being added, or the ticket names the filter twice. No subscription
+        // will own this route. (MoveObstaclesTest#aRouteThatIsAddedAfterTheTicketWasGivenBackIsRemoved)
         if (isDone || !routed.add(filter)) {
             routes.remove(filter);
         } else {
@@ -127,6 +131,8 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
     }
 
     private void unpark(Ticket ticket) {
+        // A route was refused at once, and the front has the ticket back. A claim would use up the ticket.
+        // (MoveTest#givesTheTicketBackIfRoutesAreRefusedAtOnce)
         if (isDone) {
             return;
         }
@@ -147,6 +153,8 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
                     }
                 },
                 fault -> {
+                    // A refusal means that the session is no longer parked, so no gateway can continue it. After other
+                    // failures, the next attempt may succeed. (MoveTest#givesTheTicketBackWhileTheMetadataIsAway)
                     if (GatewayException.of(fault).category() == Category.REFUSED) {
                         refuse(ticket);
                     } else {
@@ -155,6 +163,11 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
                 });
     }
 
+    /**
+     * The session continues when it has its claim and all its routes. Unparking has deleted the routes of a clean
+     * session, so it would miss messages for a filter whose route is still being added, or fails.
+     * See {@code MoveTest#aCleanSessionContinuesOnlyWithItsRoutes}.
+     */
     private void acceptIfComplete(Ticket ticket) {
         if (!isDone && unparked != null && routed.size() == ticket.routes().size()) {
             accept(ticket, Objects.requireNonNull(ownership), unparked);
@@ -176,11 +189,13 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
         node.connectionLimiter().connected(channel);
         node.meters().arrived.increment();
 
+        // A ban during the move has found the client at no gateway.
         if (BanRules.of(node.ports().authenticator()).isBanned(client.person())) {
             owner.end(EndRequest.DISMISSED);
         } else if (handler.session().subscriptions.all().size()
                 < owned.claimed().state().subscriptions().size()) {
-            // only a new SUBSCRIBE tells the client
+            // The rules here forbid a subscription. MQTT can tell that only in a SUBACK, so the client must connect and
+            // subscribe again. (MoveTest#closesAClientWhoseSubscriptionTheNextGatewayForbids)
             handler.closeAfterAcks(DisconnectReason.NOT_AUTHORIZED, "a subscription is no longer allowed");
         }
         node.rechecks().checkLogin(client.person(), owner);
@@ -234,7 +249,8 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
 
     private void finish() {
         isDone = true;
-        PortCall.execute(loop.executor(), () -> finished.complete(null)); // behind the packets that have waited
+        // A takeover waits for finished. The decoder passes the waiting packets on in a task, and they must come first.
+        PortCall.execute(loop.executor(), () -> finished.complete(null));
         routed.forEach(routes::remove);
         routed.clear();
         if (ownership != null) {
@@ -244,6 +260,8 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        // No session exists yet that could follow the request, and it is not sent again.
+        // (MoveObstaclesTest#aRequestDuringTheArrivalReachesTheSession)
         if (event instanceof MoveRequest || event instanceof EndRequest || event instanceof Fault) {
             requests.add(event);
         } else {

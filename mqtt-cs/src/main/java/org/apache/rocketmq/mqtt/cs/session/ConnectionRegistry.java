@@ -27,8 +27,9 @@ import org.apache.rocketmq.mqtt.cs.session.publish.PublishPermit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one connection per client on this node [MQTT-3.1.4-2]: the one with the highest epoch, even if it arrives
- * first. Safe for any thread.
+ * Keeps one connection per client on this node [MQTT-3.1.4-2]: the connection with the highest epoch. The answers to
+ * two claims can arrive in any order and on different event loops, so the order of the calls says nothing. Safe for any
+ * thread.
  */
 public final class ConnectionRegistry {
 
@@ -130,6 +131,8 @@ public final class ConnectionRegistry {
             this.leaseEnd = leaseEnd;
             this.firstEpoch = claim.epoch();
             this.owner = owner;
+            // The previous slot counts as closed only after its own predecessors, so this waits for the whole chain.
+            // (ConnectionRegistryTest#thirdConnectionWaitsForTheFirstEvenIfTheSecondIsClosed)
             if (previous != null) {
                 this.othersClosed = previous.closed.thenCompose(done -> closedElsewhere);
             } else {
@@ -185,7 +188,11 @@ public final class ConnectionRegistry {
         CompletionStage<Void> unused = arrived.thenRun(() -> arrivals.remove(client, arrived));
     }
 
-    /** A takeover waits for this, because the packets of a moving connection may end with a DISCONNECT. */
+    /**
+     * Completes when no connection of the client is moving here. The packets that come with such a connection may end
+     * with a DISCONNECT, and a takeover before they are read would publish the will.
+     * See {@code MoveTest#aTakeoverThatIsFasterThanTheArrivalSeesTheDisconnect}.
+     */
     CompletionStage<Void> afterArrival(ClientId client) {
         CompletionStage<Void> arrived = arrivals.get(client);
         return arrived == null ? CompletableFuture.completedStage(null) : arrived;
@@ -211,6 +218,11 @@ public final class ConnectionRegistry {
         pendingClaims.computeIfPresent(client, (key, all) -> all.count == 1 ? null : all.plus(-1));
     }
 
+    /**
+     * A claim with this epoch exists. Connections here that still wait for their answers may get lower epochs, and by
+     * then the newer connection may be at another gateway, or closed again. So the epoch is remembered while any of
+     * them waits. See {@code TakeoverTest#refusesAPendingConnectIfANewerConnectionHasComeAndGone}.
+     */
     private void refuseOlder(Claim claim) {
         pendingClaims.computeIfPresent(claim.client(), (key, all) -> all.after(claim.epoch()));
     }
@@ -228,6 +240,8 @@ public final class ConnectionRegistry {
         ConnectionSlot slot;
         do {
             previous = slots.get(client);
+            // The answer to a later claim has arrived first.
+            // (ConnectionRegistryTest#refusesALowerEpochThatArrivesLater)
             if (previous != null && previous.claim.epoch() >= claim.epoch()) {
                 return null;
             }
@@ -239,6 +253,9 @@ public final class ConnectionRegistry {
         CompletionStage<Void> unused =
                 takeOver(previous, claim, new Successor("", previous == null ? "" : slot.address()), true);
         refuseOlder(claim);
+        // Another gateway may have asked for a takeover while this claim was under way, and found no slot to close.
+        // That request notes its epoch and then looks for a slot; we add the slot and then look for an epoch. So at
+        // least one of the two threads sees the other. (TakeoverTest#refusesAPendingConnectIfAnotherNodeHasANewerClaim)
         PendingClaims others = pendingClaims.get(client);
         if (others != null && others.highestEpoch > claim.epoch()) {
             remove(slot);
@@ -251,11 +268,14 @@ public final class ConnectionRegistry {
     void remove(ConnectionSlot slot) {
         ClientId client = slot.claim.client();
         CompletionStage<Void> last = slot.permit.lastMessages();
+        // The store still has messages of this connection. A takeover and a repeated message of QoS 2 must find the
+        // slot, to wait for them. (ConnectionRegistryTest#knowsEachClosedConnectionUntilItsLastMessageIsStored)
         if (!last.toCompletableFuture().isDone()) {
             storing.put(slot.claim, slot);
             CompletionStage<Void> unused = last.thenRun(() -> storing.remove(slot.claim));
         }
         Runnable forget = () -> {
+            // A later connection may have replaced the slot already.
             if (slots.remove(client, slot)) {
                 clients.addAndGet(-clientsIn(slot));
             }
@@ -264,8 +284,10 @@ public final class ConnectionRegistry {
         if (slot.othersClosed.toCompletableFuture().isDone()) {
             forget.run();
         } else {
-            // A later connection must find this slot until the older ones are closed.
-            // A direct call could overflow the stack, because thousands of slots can wait in a chain.
+            // This connection has ended while it waited for older connections. If its slot were gone, the client's next
+            // connection would not wait for them. (TakeoverTest#answersAThirdNodeAfterTheFirstHasAnswered)
+            // Thousands of slots can wait in a chain, so a direct call could overflow the stack.
+            // (ConnectionRegistryTest#releasesThousandsOfConnectionsThatHaveWaitedForAnotherNode)
             slot.othersClosed.whenComplete((done, fault) -> PortCall.execute(slot.owner.executor(), forget));
         }
     }
@@ -275,6 +297,8 @@ public final class ConnectionRegistry {
         CompletableFuture<Void> ended = leaseEnd;
         leaseEnd = new CompletableFuture<>();
         ended.complete(null);
+        // A claim that is under way may have been granted under the lost lease, and has then ended with it.
+        // (TakeoverTest#refusesPendingConnectsAfterTheLossOfTheLease)
         pendingClaims.replaceAll((client, all) -> all.after(Long.MAX_VALUE));
         slots.values().forEach(slot -> slot.disconnect(EndRequest.LEASE_LOST));
     }
@@ -301,6 +325,8 @@ public final class ConnectionRegistry {
     /** Tells the connections before a claim of their successor, and closes the open one. Completes when it is closed. */
     private CompletionStage<Void> takeOver(@Nullable ConnectionSlot open, Claim later, Successor by, boolean asks) {
         before(open, later).forEach(slot -> slot.followedBy(by, asks ? later : null));
+        // A request can come late, when the client has returned here with a newer claim.
+        // (TakeoverTest#doesNotCloseAConnectionForAnOlderClaim)
         if (open == null || open.claim.epoch() >= later.epoch()) {
             return CompletableFuture.completedStage(null);
         }
@@ -313,7 +339,10 @@ public final class ConnectionRegistry {
         return before(slots.get(later.client()), later);
     }
 
-    /** The open connection is looked up first, because it may be closing. */
+    /**
+     * The caller looks the open slot up first. A closing slot enters {@link #storing} before it leaves {@link #slots},
+     * so in the other order both lookups could miss it.
+     */
     private Stream<ConnectionSlot> before(@Nullable ConnectionSlot open, Claim later) {
         Claim first = new Claim(later.client(), Long.MIN_VALUE);
         return Stream.concat(Stream.ofNullable(open), storing.subMap(first, later).values().stream())

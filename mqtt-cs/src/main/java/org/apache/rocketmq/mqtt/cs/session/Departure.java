@@ -51,7 +51,11 @@ final class Departure extends ChannelInboundHandlerAdapter {
     /** Null when the front knows that the session runs here. */
     private @Nullable Future<?> confirmation;
 
-    /** Parking cannot be undone, so a move that is optional first asks whether the metadata and all gateways answer. */
+    /**
+     * Parking cannot be undone: if no gateway can continue the session, the connection breaks. So an optional move
+     * first asks whether the metadata and all gateways answer. The lease alone does not show that, because it stays
+     * sure for a while after a failure. See {@code MoveTest#staysIfTheMetadataIsSilentAlthoughTheLeaseIsStillSure}.
+     */
     private @Nullable CompletableFuture<Boolean> clusterAnswers;
 
     private long begunAt;
@@ -90,7 +94,11 @@ final class Departure extends ChannelInboundHandlerAdapter {
         this.decoder = decoder;
     }
 
-    /** The front paces its moves by this answer, and finding the messages of the gap costs more than the move. */
+    /**
+     * Tells the front that the session runs here, when it has caught up or after a second. The front starts further
+     * moves with this answer, and catching up costs more than the move, so an earlier answer would overload this
+     * gateway.
+     */
     void confirmArrivalSoon() {
         confirmation = handler.schedule(this::confirmArrival, LONGEST_CATCH_UP);
         session.delivery.afterKnownMessages(this::confirmArrival);
@@ -112,6 +120,14 @@ final class Departure extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /**
+     * Handles requests to move, and requests to end the connection during a move.
+     *
+     * <p>A takeover during {@link Step#PARKS} is ignored, because the metadata decides which was first. If the claim
+     * was first, parking is refused, and {@link #notParked} reads the waiting packets and ends the connection. If
+     * parking was first, the claim waits for the arrival. Closing now would lose an unread DISCONNECT, and publish the
+     * will. See {@code MoveTest#aTakeoverThatIsFasterThanParkingSeesTheDisconnect}.
+     */
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof MoveRequest request) {
@@ -119,8 +135,10 @@ final class Departure extends ChannelInboundHandlerAdapter {
         } else if (step == Step.NONE || !(event instanceof EndRequest request)) {
             ctx.fireUserEventTriggered(event);
         } else if (step != Step.PARKS) {
+            // The move has stopped the reading, so a DISCONNECT may be unread.
+            // (MoveObstaclesTest#aTakeoverDuringAMoveReadsTheWaitingDisconnect_MQTT_3_14_4_3)
             endHere(request);
-        } else if (request != EndRequest.TAKEN_OVER) { // then the metadata refuses to park the session
+        } else if (request != EndRequest.TAKEN_OVER) {
             ctx.fireUserEventTriggered(event);
         }
     }
@@ -134,6 +152,8 @@ final class Departure extends ChannelInboundHandlerAdapter {
             giveUp(Formats.NOT_YET);
         } else if (!isRequired
                 && (awaitsClient() || isLarge() || !node.ports().nodes().isLeaseSure())) {
+            // An optional move only improves the balance, so it does not begin if it would have to wait.
+            // (MoveObstaclesTest#aMoveWaitsForASureLease)
             stay();
         } else {
             step = Step.AWAITS_CLIENT;
@@ -150,7 +170,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Such a session pauses for a while after a move, which a better balance is not worth. */
+    /** A session with so many subscriptions pauses for a while after a move, which a better balance is not worth. */
     private boolean isLarge() {
         return session.subscriptions.all().size() > Slices.SIZE;
     }
@@ -193,6 +213,8 @@ final class Departure extends ChannelInboundHandlerAdapter {
         if (step == Step.NONE || step == Step.PARKS) {
             return;
         }
+        // The connection is about to end here, behind its waiting requests.
+        // (MoveObstaclesTest#aConnectionWhoseDisconnectWaitsDoesNotMove)
         if (isClosing()) {
             cancel();
         }
@@ -200,7 +222,9 @@ final class Departure extends ChannelInboundHandlerAdapter {
             step = Step.ANSWERS;
             decoder.hold(HoldReason.MOVING);
         }
-        if (step == Step.ANSWERS && handler.isLoggingIn()) { // its AUTH has waited behind other packets
+        // An AUTH was read before the reading stopped, and has waited behind other packets. The login needs the
+        // client's next AUTH, so we read again.
+        if (step == Step.ANSWERS && handler.isLoggingIn()) {
             step = Step.AWAITS_CLIENT;
             decoder.release(HoldReason.MOVING);
         } else if (step == Step.ANSWERS && isAnswered() && (isAnnounced() || isUrgent())) {
@@ -215,35 +239,67 @@ final class Departure extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** An end of the input that comes behind unread packets moves with them. */
+    /**
+     * Whether the connection ends here. After the reading has stopped, an end of the input behind unread packets does
+     * not count: it moves with these packets.
+     */
     private boolean isClosing() {
         return handler.hasInputEnded() || (step == Step.AWAITS_CLIENT ? decoder.isEnding() : decoder.ignoresHolds());
     }
 
+    /**
+     * Whether all that cannot move with the ticket is finished. Without further packets from the client, a login or a
+     * message of a group would never finish.
+     *
+     * <p>The session must have sent its CONNACK. See {@code MoveObstaclesTest#aMoveWaitsForTheConnAck}.
+     *
+     * <p>Its messages must not wait for a will, because the next gateway would not know of that wait.
+     * See {@code MoveObstaclesTest#aMoveWaitsForTheWillOfTheLastConnection}.
+     *
+     * <p>And the lease must be sure, or the client would be unread while parking waits for the metadata.
+     * See {@code MoveObstaclesTest#aMoveWaitsForASureLease}.
+     */
     private boolean mayStopReading() {
-        // After that time, other members get the messages, as they do when a member is silent.
+        // A required move does not wait long for acknowledgements. Other members then get the messages of groups, as
+        // they do when a member is silent. (RecordedAheadTest#theyMoveWithAClientThatDoesNotAnswer)
         boolean owesNothing = !delivery().awaitsClient() || isUrgent();
         return owesNothing
                 && (isRequired || clusterAnswers == null || clusterAnswers.getNow(false))
                 && !handler.isLoggingIn()
-                && !session.publishes.isHolding() // the next gateway would not know what they wait for
+                && !session.publishes.isHolding()
                 && !delivery().holdsGroupMessages()
                 && node.ports().nodes().isLeaseSure();
     }
 
+    /**
+     * A required move that fails closes the connection. So after half of its time, it skips the waits that it can do
+     * without. See {@code MoveObstaclesTest#aRequiredMoveDoesNotWaitForItsNoticesUntilItFails}.
+     */
     private boolean isUrgent() {
         return isRequired && now() - begunAt > longestNanos() / 2;
     }
 
-    /** Otherwise the client's next message could overtake its last ones on the way to a third gateway [MQTT-4.6.0-5]. */
+    /**
+     * Whether other gateways were told of the client's last messages. Otherwise its first message at the next gateway
+     * could reach a subscriber at a third gateway before them [MQTT-4.6.0-5].
+     * See {@code MoveTest#leavesOnlyWhenOtherGatewaysKnowItsLastMessages}.
+     */
     private boolean isAnnounced() {
         return !node.ports().store().isAnnouncing(handler.client().id());
     }
 
+    /**
+     * The ticket cannot carry an unfinished request or subscription, so the client would never get its answer.
+     * See {@code MoveTest#finishesRequestsAndPassesUnreadPacketsOn}.
+     */
     private boolean isAnswered() {
         return handler.isIdle() && session.subscriptions.all().stream().allMatch(SubscriptionState::isDelivering);
     }
 
+    /**
+     * Afterwards, {@link #isWriting} is false only if nothing was left to write. An optional move can still be given up
+     * during this write, but not during parking. See {@code MoveTest#staysAndDeliversIfItsSessionCannotBeWritten}.
+     */
     private void writeSession() {
         if (!isWriting) {
             isWriting = true;
@@ -258,6 +314,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
         handler.releaseAnswers();
         step = Step.PARKS;
         session.park();
+        // The metadata knows nothing of a clean session, so its subscriptions are written with the parking.
         List<SubscriptionState> unstored = ownership.isStored() ? List.of() : List.copyOf(session.subscriptions.all());
         List<SessionChange> changes = new ArrayList<>();
         unstored.forEach(each -> changes.add(each.parked(node.ports().queues())));
@@ -303,6 +360,8 @@ final class Departure extends ChannelInboundHandlerAdapter {
 
     private void parked(FrontConnection.Handover handover, Payload seal) {
         DisconnectReason endReason = handler.endReason();
+        // The connection has ended while the metadata parked its session.
+        // (MoveTest#aConnectionThatBreaksWhileItIsParkedHasItsWillAtOnce)
         if (endReason != null) {
             ownership.endParked(seal, endReason);
             return;
@@ -315,6 +374,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
     }
 
     private void notParked(Throwable fault) {
+        // A later claim has fenced this one: see userEventTriggered.
         if (GatewayException.of(fault).category() == Category.REFUSED) {
             endHere(EndRequest.TAKEN_OVER);
         } else {

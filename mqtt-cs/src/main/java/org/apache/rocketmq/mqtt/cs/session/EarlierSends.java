@@ -28,8 +28,14 @@ import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.session.publish.PublishPermit;
 
 /**
- * Lets a repeated message of QoS 2 wait while a closed connection still sends it to a broker: a search would miss it. The
- * session names the gateways of such connections. Safe for any thread.
+ * Lets a repeated message of QoS 2 wait for the first attempt to store it.
+ *
+ * <p>A gateway sends the message to a slow broker. The client reconnects and repeats the message. The new connection
+ * searches for it, finds nothing, and stores it; then the first send arrives too [MQTT-4.3.3-2]. So a connection that
+ * closes during such a send writes the name of its gateway into the session, and the next connection asks that gateway
+ * before it searches. See {@code TakeoverTest#aSlowSendHoldsUpItsRepetitionButNotTheConnack_MQTT_4_3_3_2}.
+ *
+ * <p>Safe for any thread.
  */
 final class EarlierSends {
 
@@ -69,7 +75,8 @@ final class EarlierSends {
     CompletionStage<Void> await(Map<String, Long> incarnations, Claim claim, PublishPermit permit, EventExecutor loop) {
         Retry retry = Retry.on(loop, PAUSES).asLongAs(() -> !permit.hasEnded());
         Map<String, Long> runs = new LinkedHashMap<>(incarnations);
-        runs.putIfAbsent(nodes.self(), 0L); // without a lease, it could not name itself
+        // This gateway is always asked: without a lease, it could not write its name into the session.
+        runs.putIfAbsent(nodes.self(), 0L);
         return Stages.all(runs.entrySet().stream()
                 .map(run -> retry.run(failures -> isSending(run.getKey(), run.getValue(), claim)
                         .thenAccept(isSending -> {
@@ -84,6 +91,8 @@ final class EarlierSends {
         if (node.equals(nodes.self())) {
             return CompletableFuture.completedStage(isSendingBefore(claim));
         }
+        // A gateway that has stopped, restarted or lost its lease will not answer for the send, and the client must not
+        // wait for ever. (TakeoverTest#aRepetitionDoesNotWaitForASenderThatHasLostItsLease)
         if (nodes.find(node).filter(run -> run.incarnation() == incarnation).isEmpty() || peers.hasStopped(node)) {
             return CompletableFuture.completedStage(false);
         }
@@ -91,8 +100,11 @@ final class EarlierSends {
     }
 
     /**
-     * A gateway that hangs holds the barrier up until its lease ends. One that passes it runs, and has handed its sends to
-     * the network. If it cannot be reached, its client need not wait for the link: readers skip a late copy (ADR 010).
+     * The gateway does not answer. If it hangs, it may still send the message when it wakes up; it then also holds up
+     * {@code claimsKnownToAll} until its lease ends. If that call completes, the gateway runs and has handed its sends
+     * to the network. We ask again only if it is linked. Otherwise the client need not wait for the link, because
+     * readers skip a late copy (ADR 010).
+     * See {@code TakeoverTest#aRepetitionWaitsForASilentSenderUntilItPassesTheBarrier_MQTT_4_3_3_2}.
      */
     private CompletionStage<Boolean> mayStillTell(String node) {
         return sessions.claimsKnownToAll().thenApply(known -> peers.isLinked(node));

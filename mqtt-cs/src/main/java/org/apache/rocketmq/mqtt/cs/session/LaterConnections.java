@@ -24,7 +24,14 @@ import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 
-/** Finds out whether a client has connected elsewhere while its earlier CONNECT waited. Safe for any thread. */
+/**
+ * Finds out whether a client has connected again while its earlier CONNECT waited for a login, a permit or a front. The
+ * client may have abandoned the earlier connection without closing it. The claim for that CONNECT would get the highest
+ * epoch, and close the connection that the client uses.
+ * See {@code TakeoverTest#aSlowLoginDoesNotTakeOverALaterConnectionAtAnotherNode}.
+ *
+ * <p>Safe for any thread.
+ */
 public final class LaterConnections {
 
     /** After this wait, the client may have dropped the connection silently and opened another. */
@@ -69,6 +76,8 @@ public final class LaterConnections {
         RouteLookup lookup = RouteLookup.of(ports.routes());
         return Retry.on(loop, PAUSES)
                 .asLongAs(isWanted)
+                // A copy of the routes may lack the route of the later connection, so it catches up first.
+                // (HandoverTest#aHeldConnectWaitsUntilItKnowsOfALaterConnection)
                 .run(failures -> lookup.knows(client) && RouteCopy.of(ports.routes()) == null
                         ? askAll(client, since)
                         : lookup.requireLatest().thenCompose(latest -> askAll(client, since)));
@@ -79,6 +88,8 @@ public final class LaterConnections {
         List<CompletionStage<Boolean>> answers = new ArrayList<>();
         answers.add(answer(question));
         ports.routes().others(client, node -> {
+            // A gateway without a lease or a process would never answer, and the client would stay out.
+            // (TakeoverTest#aSlowLoginDoesNotAskANodeWithoutALeaseForALaterConnection)
             if (ports.nodes().find(node).isPresent() && !ports.peers().hasStopped(node)) {
                 answers.add(ask(node, question));
             }
@@ -89,7 +100,7 @@ public final class LaterConnections {
                         (all, one) -> all.thenCombine(one, Boolean::logicalOr));
     }
 
-    /** The connection at a gateway that does not know the question is taken over. */
+    /** A gateway of an earlier release refuses the question. Its connection then counts as older, and is taken over. */
     private CompletionStage<Boolean> ask(String node, Question question) {
         return SERVICE.ask(ports.peers(), node, question)
                 .exceptionallyCompose(fault -> Formats.of(ports).isUnknownQuestion(fault)
@@ -99,6 +110,8 @@ public final class LaterConnections {
 
     private CompletionStage<Boolean> answer(Question question) {
         ConnectionSlot slot = registry.find(question.client);
+        // A connection whose CONNECT is older than the waiting CONNECT is taken over as usual.
+        // (ReturningFleetTest#aLaterAttemptTakesOverOneThatWasAdmittedBeforeIt)
         if (slot == null
                 || host.nanos() - slot.requestedAt >= question.ageNanos
                 || !(slot.owner() instanceof ChannelOwner connection)) {
@@ -107,7 +120,10 @@ public final class LaterConnections {
         return CompletableFuture.supplyAsync(
                 () -> {
                     InboundDecoder input = connection.channel().pipeline().get(InboundDecoder.class);
-                    // A connection that has moved here is older than its slot.
+                    // The client does not use a connection that is ending, so the waiting CONNECT may still take
+                    // effect. (HandoverTest#aHeldConnectTakesEffectUnlessItsClientUsesALaterConnection)
+                    // For a connection that is moving or has moved here, requestedAt is the time of the move, and its
+                    // CONNECT may be much older.
                     return input != null
                             && !input.isEnding()
                             && !input.isHeldFor(HoldReason.MOVING)

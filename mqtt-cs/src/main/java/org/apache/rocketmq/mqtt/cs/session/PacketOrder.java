@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * UNSUBSCRIBE packets in a row run in parallel; a packet of another kind waits until they are finished, and all later
  * packets wait behind it. The end of the input and faults in it keep their place in this order.
  *
- * <p>Acknowledgements of deliveries do not come here, and a PINGREQ keeps its place only for a moment. No packet waits for anything that the client must send
- * later, so there is no deadlock when the gateway stops reading. Waiting packets count as {@link PendingRequests}, which
- * limits them. Event loop only; ends with the session.
+ * <p>Acknowledgements of deliveries do not come here, and a PINGREQ keeps its place only for a moment. No packet waits
+ * for anything that the client must send later, so there is no deadlock when the gateway stops reading. Waiting packets
+ * count as {@link PendingRequests}, which limits them. Event loop only; ends with the session.
  */
 final class PacketOrder {
 
@@ -45,7 +45,12 @@ final class PacketOrder {
     /** Whether the next PUBLISH must wait until the last one is stored. */
     private boolean lastIsAlone;
 
+    /**
+     * Whether {@link #proceed} is running. A packet that finishes at once calls it again, and must not start the next
+     * packet inside its own.
+     */
     private boolean proceeding;
+
     private boolean stopped;
 
     /** What ends the connection behind the packets that were read before. */
@@ -140,12 +145,16 @@ final class PacketOrder {
         return waiting.stream()
                 .takeWhile(each -> !(packetOf(each) instanceof Packet.Auth
                         || (each instanceof WaitingEnd end && end.kind == Ending.FAULT)))
-                .map(PacketOrder::packetOf)
+                .flatMap(each -> Stream.ofNullable(packetOf(each)))
                 .filter(Packet.Publish.class::isInstance)
                 .map(Packet.Publish.class::cast)
                 .toList();
     }
 
+    /**
+     * A PINGREQ has waited behind a slow packet for as long as it may.
+     * See {@code PacketOrderTest#pingsAndAcknowledgementsDoNotWaitForASlowSubscribe}.
+     */
     private void answerPings() {
         pingTimer = null;
         List<Packet> pings =
@@ -198,7 +207,11 @@ final class PacketOrder {
         apply.accept(packet);
     }
 
-    /** The messages that waited for the session are older than the retained ones of its first SUBSCRIBE. */
+    /**
+     * The messages that waited for the session are older than the retained ones of its first SUBSCRIBE. So that
+     * SUBSCRIBE waits for them, as it does after a PUBLISH.
+     * See {@code PacketOrderTest#theBacklogOfASessionComesBeforeTheRetainedMessagesOfItsSubscribe}.
+     */
     void resumed() {
         published = true;
     }
@@ -223,6 +236,8 @@ final class PacketOrder {
         } else if (packet instanceof Packet.Unsubscribe unsubscribe) {
             return awaitBeforeUnsubscribe(unsubscribe);
         } else if (packet instanceof Packet.Ack pubRel) {
+            // A client may send PUBREL without waiting for PUBREC. The PUBREL would free the packet id of a message
+            // that is not stored yet. (PacketOrderTest#aPubrelBehindItsPublishIsAnsweredAfterIt)
             return !session.publishes.isStoring() || !session.publishes.awaitsPubRec(pubRel.packetId());
         }
         return !isChangingSubscriptions();
@@ -230,30 +245,55 @@ final class PacketOrder {
 
     private boolean awaitEarlier(Ending kind) {
         return switch (kind) {
+            // The packets before it have started. LastAcks does the waiting.
             case STOP -> true;
+            // A fault closes the connection at once, so the earlier requests get their answers first.
+            // (PacketOrderTest#aRequestBeforeAMalformedPacketIsAnswered)
             case FAULT -> !isChangingSubscriptions() && !session.publishes.isStoring();
+            // A stored session first sends the retained messages of its last SUBSCRIBE: once they are in flight, the
+            // next connection repeats them. Messages being stored need not be awaited here, because the close waits for
+            // them.
             case INPUT_ENDED ->
                 !isChangingSubscriptions() && (!connection.client().isStored() || awaitPendingRetained());
         };
     }
 
     private boolean awaitBeforePublish(Packet.Publish publish) {
+        // See PublishFlow.isStoredAlone.
         if (session.publishes.isStoring() && (lastIsAlone || session.publishes.isStoredAlone(publish))) {
             return false;
         }
+        // The client's own message must reach the subscriptions that it has asked for, and not those that it has ended.
+        // (PacketOrderTest#aPublishBehindASubscribeReachesTheSubscription)
+        // It must also follow the retained messages of the last SUBSCRIBE, or the client would see an older value last.
+        // Only the first PUBLISH has to wait for them.
+        // (PacketOrderTest#aPublishBehindASubscribeFollowsRetainedMessagesThatAreReadLate)
         return !isChangingSubscriptions() && (published || awaitPendingRetained());
     }
 
     private boolean awaitBeforeSubscribe(Packet.Subscribe subscribe) {
+        // A message that is still being stored would land behind the start of the new subscription, although the client
+        // has published it before. (PacketOrderTest#aPublishBeforeASubscribeComesOnlyIfItIsRetained)
+        // The same holds for the will of its last connection.
+        // (WillOrderTest#aClientThatSubscribesAfterATakeoverDoesNotGetItsOldWill)
         if (session.publishes.isStoring() || session.isUnsubscribing() || session.awaitsWill(subscribe)) {
             return false;
         }
+        // Messages that are stored already go out with the old QoS and options.
+        // (PacketOrderTest#aPublishBeforeAChangeOfTheSubscriptionArrivesWithTheFormerQos)
         if (session.subscriptions.areChangedBy(subscribe)) {
             return !session.subscribes.isSubscribing() && awaitKnownMessages();
         }
+        // Messages that the client has just published to its other subscriptions precede the retained messages of this
+        // one.
         return !published || awaitKnownMessages();
     }
 
+    /**
+     * The subscription first delivers what the client's earlier packets have caused: its own messages, and the retained
+     * messages of its SUBSCRIBE. See {@code PacketOrderTest#aPublishBeforeAnUnsubscribeStillArrives}.
+     * See {@code PacketOrderTest#anUnsubscribeBehindASubscribeFollowsTheRetainedMessages}.
+     */
     private boolean awaitBeforeUnsubscribe(Packet.Unsubscribe unsubscribe) {
         return !session.publishes.isStoring()
                 && !session.subscribes.isSubscribing()
@@ -265,11 +305,15 @@ final class PacketOrder {
         return session.subscribes.isSubscribing() || session.isUnsubscribing();
     }
 
+    /**
+     * Waits for retained messages that are about to be sent, but not for those that wait for the metadata.
+     * See {@code PacketOrderTest#aPublishIsStoredWhileRetainedMessagesWaitForTheMetadata}.
+     */
     private boolean awaitPendingRetained() {
         return !session.delivery.sendsRetainedSoon() || awaitKnownMessages();
     }
 
-    /** Stored messages must go out under the subscriptions that the client had when they were stored. */
+    /** Waits, once for each input, until the messages that the gateway knows now are sent to the client. */
     private boolean awaitKnownMessages() {
         if (known == KnownMessages.NOT_AWAITED) {
             known = KnownMessages.AWAITED;
@@ -283,19 +327,30 @@ final class PacketOrder {
         return known == KnownMessages.SENT;
     }
 
-    /** A PUBLISH continues without the metadata. A SUBSCRIBE has its deadline, and an UNSUBSCRIBE gets one here. */
+    /**
+     * The known messages are late, because a broker is slow or the metadata has not recorded one of them. Returns
+     * whether the next input still waits for them. A PUBLISH must go on without the metadata, and a client that has
+     * left does not read them. A SUBSCRIBE or UNSUBSCRIBE waits, or these messages would get the wrong QoS or be lost.
+     * See {@code PacketOrderTest#aChangeOfASubscriptionFollowsMessagesThatWaitForTheMetadata}.
+     */
     private boolean continueWaiting() {
         Waiting next = waiting.peek();
         if (connection.hasInputEnded() || next == null || packetOf(next) instanceof Packet.Publish) {
             return false;
         }
+        // A SUBSCRIBE has a deadline of its own. This gives one to the UNSUBSCRIBE, which would otherwise wait for
+        // ever. (PacketOrderTest#aChangeOfASubscriptionClosesTheConnectionIfEarlierMessagesCannotBeRecorded)
         if (packetOf(next) instanceof Packet.Unsubscribe && session.delivery.awaitsRecord()) {
             CompletionStage<Void> unused = session.unsubscribes().flushOrClose();
         }
         return true;
     }
 
-    /** The wait for known messages does not outlast a failure of the metadata, so it begins again. */
+    /**
+     * The wait for known messages has ended without the retained messages, because the metadata does not answer. They
+     * would be lost with the subscription, so the wait begins again.
+     * See {@code PacketOrderTest#anUnsubscribeFollowsRetainedMessagesThatWaitForTheMetadata}.
+     */
     private boolean awaitRetainedOf(Packet.Unsubscribe packet) {
         if (connection.hasInputEnded() || !session.subscribes.waitForRetained(packet.filters())) {
             return true;

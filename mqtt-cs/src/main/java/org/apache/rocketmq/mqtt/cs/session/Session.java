@@ -135,7 +135,9 @@ final class Session {
                         .open(ownership.slot().claim(), ownership.owner(), owned.unwritten(), this::writeRefused)
                 : SessionWriter.NONE;
         this.delivery = deliveries.apply(writer);
-        if (writer.isStored()) { // without a lease, the client's next connection does not wait for this one
+        // Without a sure lease, the client's next connection may not have waited for this one, and may use the reserved
+        // packet id for another message.
+        if (writer.isStored()) {
             delivery.reserveIdsWhile(() ->
                     node.formats().hasReservedIds() && node.ports().nodes().isLeaseSure());
         }
@@ -159,6 +161,8 @@ final class Session {
                 delivery,
                 requests,
                 onFinished);
+        // The client will not repeat messages of this session, so a takeover must not withdraw them.
+        // (PacketOrderTest#waitingMessagesOfACleanSessionAreStoredIfItsClientReturnsAtOnce)
         if (ownership.expirySeconds == 0) {
             ownership.slot().permit.sessionEnds();
         }
@@ -171,7 +175,12 @@ final class Session {
         return hold != null && packet.requests().stream().anyMatch(each -> hold.concerns(each.filter()));
     }
 
-    /** A message may answer those that the client has got, so it is stored and delivered after them. */
+    /**
+     * The client was sent a command of another publisher, and this message may be its answer. A subscriber of both must
+     * get the command first. If the command was offered and is not stored yet, the answer could get the lower log
+     * position, so it waits in a {@link MessageHold}. If the command was sent a moment ago, other subscribers may not
+     * know of it yet, so they must read the answer from the broker.
+     */
     void publish(Packet.Publish packet) {
         Duration sinceDelivery = delivery.takeSentForeign();
         if (sinceDelivery != null) {
@@ -229,6 +238,7 @@ final class Session {
         LightQueues queues = node.ports().queues();
         QueueName directQueue = queues.peerQueueOf(client().id());
         MessageHold hold = ownership.slot().hold;
+        // A SUBSCRIBE may be waiting for the will: see awaitsWill.
         if (hold != null) {
             CompletionStage<Void> unused = hold.released.thenRun(() -> connection.execute(onFinished));
         }
@@ -253,13 +263,22 @@ final class Session {
         }
     }
 
-    /** The will of the last connection belongs to the absence, so the client does not get it with QoS 0. */
+    /**
+     * A device subscribes to the topic of its own will, and takes over its old connection. If the will were stored
+     * after the session has resumed, the device would get it as a new message, even at QoS 0. So the session resumes
+     * after the will, which then belongs to the absence.
+     * See {@code WillOrderTest#aSessionThatIsTakenOverDoesNotGetItsOldWillWithQos0}.
+     *
+     * <p>Sessions without such a subscription do not wait.
+     * See {@code WillOrderTest#aSessionThatDoesNotSubscribeToItsWillIsResumedAtOnce}.
+     */
     private void afterOwnWill(SessionState state, Runnable then) {
         MessageHold hold = ownership.slot().hold;
         if (hold == null || state.subscriptions().keySet().stream().noneMatch(hold::concerns)) {
             then.run();
         } else {
-            // a broker that is away must not keep the client out
+            // The wait is short, because a broker that is away must not keep the client out. The client may leave
+            // meanwhile. (WillOrderTest#aSessionThatEndsWhileItWaitsForItsWillIsNotResumed)
             Runnable unlessClosed = () -> {
                 if (!connection.hasEnded()) {
                     then.run();
@@ -273,8 +292,15 @@ final class Session {
         }
     }
 
+    /**
+     * Resumes a session in this order: the brokers report the ends of their logs, which end the {@link Absence}; the
+     * inherited changes are written; the CONNACK is sent; the subscriptions continue; the messages in flight are sent
+     * again.
+     */
     private void continueStored(SessionState state, StartPoint now, PacketProperties answer, StartListener listener) {
         LightQueues queues = node.ports().queues();
+        // An operator has prepared this session. The client has never had it, so its CONNACK must not report a present
+        // session.
         boolean isKnownToClient = !SessionField.NEVER_CONNECTED.isIn(state);
         if (!isKnownToClient) {
             writer.add(SessionField.NEVER_CONNECTED.removal());
@@ -306,7 +332,11 @@ final class Session {
         return sent;
     }
 
-    /** New clients wait while many sessions wait for their brokers, but not for one that has failed. */
+    /**
+     * Lets new clients wait while many sessions read their backlogs: see {@link ConnectQueue#MOST_RESUMES}. With a
+     * failed broker, these reads do not finish, and would keep all new clients out.
+     * See {@code ReturningFleetTest#newClientsWaitWhileManySessionsWaitForABrokerThatHasNotFailed}.
+     */
     private void countAsResuming(StartPoint now) {
         if (!connection.hasEnded()
                 && now.marks().keySet().stream().noneMatch(node.ports().queues()::hasFailed)) {
@@ -468,6 +498,7 @@ final class Session {
     }
 
     private void refuse(String why) {
+        // The gateway is to blame, so the client's next attempts must not get it banned.
         node.connectionLimiter().forgive(client().id());
         connection.send(new ConnAck(ReturnCode.SERVER_UNAVAILABLE));
         connection.close(DisconnectReason.UNAVAILABLE, why);
@@ -479,9 +510,13 @@ final class Session {
     }
 
     private void writeRefused(Throwable fault) {
+        // Parking has ended the claim, so a late write is refused without a takeover. If there is a takeover, parking
+        // is refused too, and Departure ends the connection.
         if (isParking()) {
-            return; // parking has fenced the claim, or is refused too
+            return;
         }
+        // The metadata refuses a write when the claim has ended, usually by a takeover whose request has not come yet.
+        // (PersistentSessionTest#closesWhenAWriteIsRefused)
         if (GatewayException.of(fault).category() == Category.REFUSED) {
             connection.closeAfterAcks(ownership.takeoverReason(), fault.toString());
         } else {
@@ -490,8 +525,10 @@ final class Session {
     }
 
     /**
-     * Retains the waiting messages of a client that has left. A message for a new subscription of a stored session keeps
-     * its turn: the client would get it as retained message now, and from its queue on the next connection.
+     * Retains the waiting messages of a client that has left: see {@link PublishFlow#retainAhead}. It stops at a
+     * message that matches an unanswered SUBSCRIBE of a stored session. If that message were retained now, the
+     * SUBSCRIBE would find it as retained message, and the next connection would get it again from the queue.
+     * See {@code PacketOrderTest#aRetainedMessageBetweenSubscribeAndDisconnectReachesTheSubscriptionOnce}.
      */
     void retainAhead(List<Packet.Publish> waiting) {
         publishes.retainAhead(waiting.stream()
@@ -506,6 +543,9 @@ final class Session {
      * @param hasDisconnected whether the client has sent DISCONNECT
      */
     void applyAtEnd(List<Packet> waiting, DisconnectReason cause, boolean hasDisconnected) {
+        // A client that has left does not wait for answers, and may never repeat its waiting messages. A client whose
+        // link is silent or was replaced repeats them, unless its session ends too.
+        // (LastMessagesTest#aKeepAliveTimeoutStoresWaitingMessagesOnlyIfTheSessionEnds)
         boolean isBroken = cause == DisconnectReason.TAKEN_OVER || cause == DisconnectReason.KEEP_ALIVE;
         boolean hasLeft = hasDisconnected
                 || cause == DisconnectReason.CONNECTION_LOST
@@ -524,7 +564,9 @@ final class Session {
             if (connection.hasEnded()) {
                 return;
             } else if (input instanceof Packet.Publish publish && (hasLeft || publish.qos() == Qos.AT_MOST_ONCE)) {
-                publish(publish); // a client that is still there sends the others again
+                // A client that is still there sends messages of QoS 1 and 2 again.
+                // (MetadataOutageTest#closesIfASubscriptionIsNotFinishedInTimeAndRemovesItsLateRoute)
+                publish(publish);
                 hasPublished = true;
             } else if (input instanceof Packet.Ack pubRel && hasLeft) {
                 publishes.onPubRelAtEnd(pubRel.packetId());
@@ -535,7 +577,9 @@ final class Session {
             }
         }
         Set<TopicFilter> filters = subscriptions.storeUnfinished();
-        // These messages and the answers to them may be stored before a broker tells its end.
+        // Unfinished subscriptions usually start at the ends of the logs that the brokers report after this call: see
+        // withStartPoints. If messages were published above, they and their answers may be stored before these ends,
+        // and the subscriptions would miss them. So the subscriptions keep the older ends that this gateway knows.
         unstarted = filters.isEmpty() || hasPublished ? null : filters;
     }
 
@@ -547,10 +591,14 @@ final class Session {
      */
     void end(DisconnectReason cause, DisconnectReason reason, String detail, @Nullable Long newExpirySeconds) {
         cancelStartTimeout();
+        // A program may connect for each message and close without DISCONNECT. That is not flapping.
+        // (RejectedConnectTest#doesNotBanAProgramThatConnectsForEachMessage)
         if (reason == DisconnectReason.CONNECTION_LOST && publishes.rate() != null) {
             node.connectionLimiter().forgive(client().id()); // a program may connect for each message
         }
         try {
+            // The client's next claim may reach the metadata before our release, and make the will due.
+            // (DiscardedWillTest#aDisconnectThatIsReadAfterTheNextClaimDiscardsTheWill)
             if (isAccepted() && reason.discardsWill()) {
                 ownership.discardWill();
             }
@@ -558,6 +606,7 @@ final class Session {
                 events.disconnected(reason, detail, subscriptions.all());
             }
         } finally { // plug-ins may throw anything
+            // A claim that is lost cannot be ended, even if the client has sent DISCONNECT.
             release(cause.isClaimLost() ? cause : reason, newExpirySeconds);
         }
     }
@@ -596,7 +645,10 @@ final class Session {
         }
     }
 
-    /** The next connection must know the messages that were sent before their entries were stored. */
+    /**
+     * The client was sent offered messages whose log positions are not known yet. The claim ends when the session has
+     * these positions. Otherwise the next connection would find the messages in its queues, and send them again.
+     */
     private void withPlaces(List<SessionChange> changes, Consumer<List<SessionChange>> then) {
         if (!delivery.awaitsPlaces()) {
             then.accept(changes);
@@ -614,7 +666,11 @@ final class Session {
         delivery.afterPlaces(places::complete);
     }
 
-    /** Asks the brokers where unfinished subscriptions start: the last known ends may be before their SUBSCRIBE. */
+    /**
+     * The session ends with subscriptions that have no start point yet. The ends of the logs that this gateway knows
+     * may be old, so the client would get messages from before its SUBSCRIBE. So the claim ends after the brokers have
+     * reported their present ends. See {@code StoredFirstTest#sessionThatEndsBeforeItsStartPointGetsNoOlderMessage}.
+     */
     private void withStartPoints(List<SessionChange> changes, Consumer<List<SessionChange>> then) {
         Set<TopicFilter> filters = unstarted;
         if (filters == null) {

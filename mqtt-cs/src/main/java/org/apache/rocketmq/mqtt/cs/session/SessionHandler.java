@@ -205,6 +205,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
                 client.keepAliveSeconds(),
                 () -> send(new OutgoingPacket.PingResp()));
         this.disconnects = new DisconnectFlow(this, node.settings().serverReference());
+        // A client is not to blame for its silence while the gateway does not read it, or has stopped in the middle of
+        // a packet to it. (SessionHandlerTest#doesNotTimeOutAClientThatIsNotRead)
         this.keepAlive = client.keepAliveSeconds() == 0
                 ? null
                 : new KeepAlive(
@@ -238,6 +240,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     public void start(Owned owned, PacketProperties answer) {
         open();
         int most = node.settings().protocol().maxBeforeFirstAnswer();
+        // Only a resumed session has a backlog, and a client of MQTT 5.0 sets its own limit.
+        // (FirstRequestTest#aClientOfMqtt5HasItsReceiveMaximum)
         if (most > 0 && owned.claimed().isPresent() && !client.dialect().isMqtt5()) {
             firstRequest = new FirstRequest(this, session.delivery, most, () -> firstRequest = null);
         }
@@ -250,7 +254,10 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         });
     }
 
-    /** Also before the connection ends or moves. */
+    /**
+     * Sends the answers that {@link FirstAnswers} holds. Also needed before the connection ends or moves, or they would
+     * be lost.
+     */
     void releaseAnswers() {
         FirstAnswers held = firstAnswers;
         firstAnswers = null;
@@ -299,14 +306,16 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     }
 
     /**
-     * The client has sent DISCONNECT, or its input has ended. If that happened before the CONNACK, for example because
-     * the client did not wait so long, no packet of the gateway has caused it.
+     * The client has sent DISCONNECT, or its input has ended. Some clients close the connection whenever they get a
+     * repeated PUBREL, and the delivery counts these ends to give that PUBREL up. An end that was sent before the
+     * CONNACK does not count, because no packet of the gateway can have caused it.
      */
     private void noteEndOfInput() {
         if (isPastEarlyInput
                 && phase == Phase.READING
                 && session.delivery.inputEnded(inbound.isBroken(), Duration.ofSeconds(client.keepAliveSeconds()))) {
-            node.connectionLimiter().forgive(client.id()); // a ban would lock it out too
+            // Such a client reconnects quickly, and a ban for flapping would lock it out.
+            node.connectionLimiter().forgive(client.id());
         }
     }
 
@@ -319,6 +328,10 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         node.rechecks().checkLogin(client.person(), ownership.owner());
     }
 
+    /**
+     * Before the CONNACK, the subscriptions are being resumed, and some were checked against the old rules. So the
+     * check waits for {@link #started}, which sees all of them.
+     */
     private void rulesChanged() {
         mustRecheck = !session.isAccepted();
         if (!mustRecheck) {
@@ -387,6 +400,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
+        // A closing connection is read beyond its limits, to find acknowledgements and a DISCONNECT. Requests for which
+        // it has no room are dropped, as if they were unread.
+        // (TakeoverTest#findsTheUnreadDisconnectOfAThrottledClient_MQTT_3_14_4_3)
         if (hasEnded() || (lastAcks != null && !lastAcks.admit(message, hasRoom() || onlyAwaitsTurn()))) {
             return;
         }
@@ -402,7 +418,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** A connection that closes does not wait for its turn. */
+    /** Whether the reading pauses only to let other publishers of the event loop go first. That is no lack of room. */
     private boolean onlyAwaitsTurn() {
         return Stream.of(HoldReason.values())
                 .allMatch(reason -> inbound.isHeldFor(reason) == (reason == HoldReason.TURN));
@@ -434,6 +450,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
                 order.add(packet);
             }
             case PUBREL, SUBSCRIBE, UNSUBSCRIBE, PINGREQ, AUTH -> order.add(packet);
+            // Acknowledgements take effect at once: a waiting packet may need the room in the window that they free.
             case PUBACK ->
                 session.acks().onPubAck(((Packet.Ack) packet).packetId(), ((Packet.Ack) packet).reasonCode());
             case PUBREC ->
@@ -479,8 +496,12 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     }
 
     /**
-     * Whether a DISCONNECT need not wait for the store. A will is discarded at once [MQTT-3.14.4-3], before the client
-     * can connect again, unless the end of a persistent session would withdraw messages of QoS 2.
+     * Whether a DISCONNECT closes the connection while its messages are still being stored. The claim then ends before
+     * the client can connect again, and no takeover makes the will due [MQTT-3.14.4-3]. Without a will, nothing is
+     * gained. See {@code PacketOrderTest#aDisconnectThatDiscardsAWillDoesNotWaitForTheBroker}.
+     *
+     * <p>But the end of a stored session withdraws unfinished messages of QoS 2, so the DISCONNECT waits for these.
+     * See {@code PacketOrderTest#packetsBeforeADisconnectTakeEffect}.
      */
     private boolean mayCloseAtOnce() {
         return ownership.hasWill() && !session.publishes.awaitsAnyPubRec();
@@ -495,6 +516,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         noteEndOfInput();
         DisconnectReason reason = disconnects.onDisconnect(packet);
         leaving = reason;
+        // From now on, the client repeats no message. A takeover must not withdraw those that wait.
         if (disconnects.endsSession()) {
             ownership.slot().permit.sessionEnds();
         }
@@ -503,15 +525,22 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         } else {
             endInput(reason);
         }
+        // The DISCONNECT waits behind other packets. If this gateway died now, the metadata would publish the will, so
+        // it is told at once [MQTT-3.14.4-3].
+        // (PacketOrderTest#aDisconnectThatWaitsTellsTheMetadataOfTheDiscardedWill_MQTT_3_14_4_3)
         if (reason.discardsWill() && !hasEnded()) { // the gateway may fail while the DISCONNECT waits [MQTT-3.14.4-3]
             ownership.discardWill();
         }
     }
 
     /**
-     * Whether the session ends with the connection, so that no packet has to wait for its subscriptions. Its messages
-     * and its end must reach the metadata before the client's next claim. The end of a stored session would withdraw
-     * messages of QoS 2.
+     * Whether a DISCONNECT closes the connection without waiting for earlier packets. If the session ends with the
+     * connection, a pending SUBSCRIBE no longer matters. The messages behind it, and the end of the session, should
+     * reach the metadata before the client's next claim.
+     * See {@code PacketOrderTest#aDisconnectThatEndsTheSessionDoesNotWaitForASubscribe}.
+     *
+     * <p>A stored session still waits for its messages of QoS 2, whose packet ids can only be recorded while it runs.
+     * See {@code PacketOrderTest#aDisconnectThatEndsTheSessionKeepsAMessageOfQos2}.
      */
     private boolean mayEndSessionAtOnce() {
         return !client.isStored()
@@ -530,6 +559,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     private void endInput(Ending kind, Runnable close) {
         if (phase == Phase.READING) {
             stopReading();
+            // The client will not read further messages, so its groups give them to other members.
+            // (PacketOrderTest#aWorkerGetsNoJobsWhileItsDisconnectWaits)
             session.subscriptions.stopShared();
             session.retainAhead(order.waitingPublishes());
             order.add(kind, close);
@@ -541,6 +572,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         if (!hasEnded()) {
             node.meters().violated(fault, client.id().value(), client.person().address());
             String detail = fault.kind().tag() + ": " + fault.detail();
+            // A DISCONNECT must not precede the CONNACK [MQTT5-3.14.0-1].
             if (session.isAccepted()) {
                 disconnects.tell(fault.kind().reasonCode(), detail);
             }
@@ -576,7 +608,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             unflushed = true;
             loop.flushes().add(this);
         }
-        if (!channel.isWritable() && channel.unsafe().outboundBuffer() != null) { // null after a failed write
+        // A client that sends requests and reads no answers would fill the memory, so the gateway stops reading. After
+        // a failed write, the buffer is null, and the rest of the input must still be read.
+        if (!channel.isWritable() && channel.unsafe().outboundBuffer() != null) {
             unreadAnswers += memory;
             if (unreadAnswers > 2L * channel.config().getWriteBufferHighWaterMark()) {
                 inbound.hold(HoldReason.UNREAD);
@@ -644,6 +678,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         if (phase.isBefore(Phase.CLOSING)) {
             phase = Phase.CLOSING;
             endReason = reason;
+            // A stop can wait long for a request, and the client would give up without its PINGRESP. So the gateway
+            // goes on reading, but only pings, acknowledgements and DISCONNECT.
+            // (PacketOrderTest#aStopAnswersPingsWhileASubscribeIsOpen)
             if (lastAcks != null && hasRoom()) {
                 lastAcks.ignoreOthers();
                 stopRequests(); // the client may ping until it has its answers
@@ -657,6 +694,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void closeAfterAcks(DisconnectReason reason, String detail) {
+        // This method is called again when the metadata knows that the will must wait.
         if (reason == DisconnectReason.SHUTDOWN
                 && phase == Phase.READING
                 && ownership.delayWillBefore(() -> closeAfterAcks(reason, detail))) {
@@ -664,13 +702,19 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         }
         Runnable close =
                 reason == DisconnectReason.SHUTDOWN ? () -> closeWhenIdle(reason) : () -> close(reason, detail);
+        // No acknowledgement can come before the CONNACK or after the end of the input, and a parked session takes
+        // none.
         if (!session.isAccepted() || hasInputEnded() || session.isParking()) {
             close.run();
         } else if (lastAcks == null || (lastAcks.reason == DisconnectReason.SHUTDOWN && reason != lastAcks.reason)) {
+            // A stop waits longest. Another reason replaces it, because the client's next CONNACK may wait for this
+            // connection. (TakeoverTest#aTakeoverShortensTheWaitOfAStop)
             LastAcks acks = new LastAcks(reason, session.delivery, session.writer, close, lastAcks);
             lastAcks = acks;
             if (reason == DisconnectReason.SHUTDOWN && order.holdsSubscriptionChange()) {
-                order.add(Ending.STOP, () -> await(acks)); // the change must follow the messages that it waits for
+                // The wait stops the deliveries, but a waiting SUBSCRIBE or UNSUBSCRIBE needs earlier messages to be
+                // delivered first. (PacketOrderTest#aStopLetsAWaitingUnsubscribeFollowItsMessages)
+                order.add(Ending.STOP, () -> await(acks));
             } else {
                 await(acks);
             }
@@ -679,12 +723,19 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     private void await(LastAcks acks) {
         stopDeliveries();
+        // The gateway has stopped reading from a fast client, so a DISCONNECT may be in the socket. We wait for it if
+        // it would change something: it discards a will, and in MQTT 5.0 it can end a stored session.
+        // (TakeoverTest#findsTheUnreadDisconnectOfAThrottledClient_MQTT_3_14_4_3)
+        // (EndedSessionTest#findsTheUnreadDisconnectOfAThrottledClient_MQTT5_3_1_2_23)
         boolean mayEndSession = client.isStored() && client.dialect().isMqtt5();
         acks.start(this::schedule, (ownership.hasWill() || mayEndSession) && !hasRoom());
         inbound.ignoreHolds();
     }
 
-    /** Answers are still sent. */
+    /**
+     * Makes the channel unwritable for deliveries, which would only add acknowledgements to wait for. Answers are still
+     * sent.
+     */
     private void stopDeliveries() {
         releaseAnswers();
         ChannelOutboundBuffer out = channel.unsafe().outboundBuffer();
@@ -732,7 +783,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             rulesChanged();
         } else if (event == ChannelInputShutdownEvent.INSTANCE && channel instanceof FrontConnection) {
             noteEndOfInput();
-            endInput(DisconnectReason.CONNECTION_LOST); // at once, so that it does not move
+            // Not through BrokenLinks: during that wait, a drain could move a connection whose client has gone.
+            endInput(DisconnectReason.CONNECTION_LOST);
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
             noteEndOfInput();
             ownership.noteClosed();
@@ -775,10 +827,16 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         assert loop.executor().inEventLoop();
         DisconnectReason cause = lastAcks == null ? why : lastAcks.endWait(why);
         List<Packet> waiting = order.stop();
+        // Packets that were read still take effect, unless an earlier packet was refused.
+        // (PacketOrderTest#packetsBeforeABrokenConnectionTakeEffectBeforeTheWill)
+        // (PacketOrderTest#aRetainedMessageBehindARefusedOneIsNotKept)
         if (!hasEnded() && cause.keepsEarlierPackets()) {
             session.applyAtEnd(waiting, cause, leaving != null);
         }
-        if (!hasEnded()) { // one of those packets may have ended it
+        // One of those packets may have ended the connection. Otherwise a DISCONNECT that was read names the reason,
+        // even if a takeover or a broken link came before it took effect.
+        // (TakeoverTest#findsTheUnreadDisconnectOfAThrottledClient_MQTT_3_14_4_3)
+        if (!hasEnded()) {
             end(cause, leaving != null && cause.keepsEarlierPackets() ? leaving : cause, detail);
         }
     }
@@ -825,6 +883,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
     private void closeChannel() {
         channel.flush(); // the last answers
+        // Closing a socket with unread data resets the connection, and the client would lose the DISCONNECT with the
+        // reason.
         if (isFlooding) {
             LingeringClose.close(channel, node.settings().connectTimeout());
         } else {

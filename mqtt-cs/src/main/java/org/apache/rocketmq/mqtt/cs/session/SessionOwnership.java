@@ -48,7 +48,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes this connection the owner of its client: claims the client in the metadata and closes its older connections.
- * Gives the client up exactly once, even if the claim arrives after the connection was closed. Event loop only.
+ * Gives the client up exactly once, even if the claim arrives after the connection was closed.
+ *
+ * <p>A CONNECT takes these steps: {@link #acquire} requests the claim; {@link #claimed} closes the older connections,
+ * takes over the changes that they have not written, and decides about their will; then the session starts. The claim
+ * ends with {@link #cancel} before a session has started, with {@link #end} afterwards, or with {@link #park} and
+ * {@link #leave} if the connection moves.
+ *
+ * <p>Event loop only.
  */
 public final class SessionOwnership {
 
@@ -93,7 +100,7 @@ public final class SessionOwnership {
         final long requestedAt;
         CompletableFuture<Void> permitted = new CompletableFuture<>();
 
-        /** The queue has preferred a later CONNECT of the client, which this one must not take over. */
+        /** The claim for a later CONNECT of the client was sent first, so this CONNECT sends no claim. */
         boolean isOvertaken;
 
         Admission(ConnectQueue.Ticket ticket, long requestedAt) {
@@ -101,7 +108,10 @@ public final class SessionOwnership {
             this.requestedAt = requestedAt;
         }
     }
-    /** A claim that waits reads it on any thread. */
+    /**
+     * Whether this connection has given the client up. A claim that waits for a moving connection reads it on any
+     * thread.
+     */
     private volatile boolean ended;
 
     /** Completes with the write that ends the claim, on the thread of that write. Null unless the will is discarded. */
@@ -158,6 +168,8 @@ public final class SessionOwnership {
             Consumer<Throwable> onFailure) {
         holder = person;
 
+        // Credentials for this client id, or without restrictions, may have whatever session is stored under the id.
+        // For other logins, the metadata answers with Occupied if the session has another user, and Succession decides.
         boolean mayReplaceAll = ownsId || node.permissions().isUnrestricted(person);
         acquire(
                 new Login(person, onForeign, onDone, onFailure),
@@ -169,6 +181,7 @@ public final class SessionOwnership {
             Person person, Runnable onForeign, Consumer<@Nullable Owned> onDone, Consumer<Throwable> onFailure) {}
 
     private void acquire(Login login, long approvedEpoch, boolean isFresh) {
+        // The connection may have ended while Succession decided, or during the pause before a repetition.
         if (!ended) {
             claim(
                     () -> sessions.claim(request(isFresh), login.person, approvedEpoch, () -> !ended),
@@ -178,6 +191,12 @@ public final class SessionOwnership {
         }
     }
 
+    /**
+     * The metadata has not granted the claim, because the session belongs to another user. If {@link Succession} lets
+     * this login have the session, the claim is sent again with the epoch of the session that was judged. If a third
+     * login has claimed the client in between, the epoch differs, and the metadata answers with Occupied again.
+     * See {@code EveryWayTest#cleanSessionOfAnotherUser}.
+     */
     private void decideSuccession(Login login, Occupied occupied) {
         PortCall.call(
                 owner,
@@ -189,7 +208,8 @@ public final class SessionOwnership {
                         login.onForeign.run();
                     }
                 },
-                // until the other claim or its lease ends
+                // The other user's gateway cannot tell the subscriptions of its session. Claim again without an
+                // approved epoch, until that gateway answers, or its claim or lease ends.
                 fault -> Retry.on(loop, OCCUPIED_PAUSES)
                         .after(
                                 fault,
@@ -205,11 +225,15 @@ public final class SessionOwnership {
                 isFresh,
                 expirySeconds,
                 will,
+                // A new stored session gets the start of its direct queue with the claim, which saves a write before
+                // the CONNACK.
                 expirySeconds == 0 ? Map.of() : Map.of(queues.peerQueueOf(client), queues.recentPoint()));
     }
 
     /**
-     * Lets the claim wait for a permit, and returns that with the answer: what follows may wait for another gateway.
+     * Lets the claim wait for a permit of the {@link ConnectQueue}. The permit is returned when the metadata has
+     * answered, and not at the CONNACK: the takeover may wait for another gateway for seconds, and must not keep other
+     * clients out.
      *
      * @param requestedAt when the CONNECT came, on the monotonic clock
      */
@@ -243,10 +267,14 @@ public final class SessionOwnership {
             Consumer<@Nullable Owned> onDone,
             Consumer<Throwable> onFailure) {
         node.registry().claimRequested(client);
+        // The client's next claim may be answered before this one, and asks for the changes that this connection will
+        // inherit. That question waits for answered. A clean start inherits nothing, but a connection that moves here
+        // keeps its session, whatever its CONNECT has said.
         CompletableFuture<Void> answered = unwritten.claimRequested(client, cleanStart && moved == null);
         asking = answered;
         PortCall.call(
                 owner,
+                // A connection that moves here has no permit to wait for, and must not wait for its own arrival.
                 moved == null ? () -> sendWhenAdmitted(request) : request,
                 answer -> {
                     if (admission != null) {
@@ -268,6 +296,8 @@ public final class SessionOwnership {
                     stopAsking();
                     node.registry().claimAnswered(client);
                     answered.complete(null);
+                    // An overtaken CONNECT has cancelled its own claim. That is no failure of the metadata, so the
+                    // client gets no return code 3.
                     failed(fault, admission != null && admission.isOvertaken ? any -> onDone.accept(null) : onFailure);
                 });
     }
@@ -279,7 +309,18 @@ public final class SessionOwnership {
         }
     }
 
-    /** The claim of a connection that has ended meanwhile could close the client's next one. */
+    /**
+     * Sends the claim when gateways without a lease have released the client, and the {@link ConnectQueue} has a
+     * permit.
+     *
+     * <p>The client may give up during these waits, and connect elsewhere. A claim that we sent afterwards would get
+     * the higher epoch, and close the connection that the client really uses. So no claim is sent for a connection that
+     * has ended. See {@code ReturningFleetTest#aClientThatLeavesWhileItsClaimWaitsSendsNoClaim}.
+     *
+     * <p>The answer waits while an earlier connection of the client is moving to this gateway. The unread packets of
+     * that connection may end with a DISCONNECT, and a takeover before they are read would publish the will.
+     * See {@code MoveTest#aTakeoverThatIsFasterThanTheArrivalSeesTheDisconnect}.
+     */
     private CompletionStage<Answer> sendWhenAdmitted(Supplier<CompletionStage<Answer>> request) {
         Supplier<CompletionStage<Answer>> ifWanted = () -> ended || !recordClaimSent()
                 ? CompletableFuture.failedStage(new CancellationException())
@@ -299,6 +340,15 @@ public final class SessionOwnership {
         return permitted;
     }
 
+    /**
+     * Returns false if the claim must not be sent. A device gives up waiting for its CONNACK without closing its
+     * socket, and connects again. Under load, the {@link ConnectQueue} admits the newest CONNECT first. If the old
+     * CONNECT sent its claim next, it would close the connection that the device uses.
+     * See {@code ReturningFleetTest#anAttemptThatHasWaitedDoesNotTakeOverOneWhoseClaimIsUnderWay}.
+     *
+     * <p>A CONNECT that has waited less than {@link LaterConnections#LONG_WAIT} is not taken for abandoned: two
+     * CONNECTs at nearly the same time both claim, and the epochs decide.
+     */
     private boolean recordClaimSent() {
         if (admission == null) {
             return true;
@@ -315,6 +365,8 @@ public final class SessionOwnership {
             Consumer<Throwable> onFailure) {
         Claimed claimed = granted.claimed();
         claim = new Claim(client, claimed.claim().epoch()); // frees the copy of the id in the answer
+        // A session without expiry is stored too if it resumes a stored session: MQTT 5.0 deletes it only at the end of
+        // this connection. (ConnectOptions5ConformanceTest#endsAResumedSessionWithoutAnExpiryInterval_MQTT5_3_1_2_23)
         isStored = moved != null ? moved.isStored() : expirySeconds != 0 || claimed.isPresent();
         if (isStored) {
             unwritten.claimed(claim);
@@ -322,12 +374,19 @@ public final class SessionOwnership {
         answered.complete(null);
         CompletionStage<LastChanges> elsewhere = node.takeovers().disconnectElsewhere(claimed, loop);
         inherited = node.takeovers().inherited(claimed, elsewhere);
-        // even if this connection has ended, it ends the older ones, and later ones must wait for them
+        // Even if this connection has ended meanwhile, its claim has fenced the older connections. So they are closed
+        // in any case, and the client's later connections wait behind this slot until that is done.
+        // (TakeoverTest#closesTheOldConnectionEvenIfTheNewOneIsLost)
         ConnectionSlot registered = node.registry().register(claim, owner, elsewhere.thenAccept(last -> {}));
         slot = registered;
+        // No session starts: the client has left, or has a newer connection already. But the metadata has given the
+        // will of the last connection to this claim alone, so we still publish or discard that will.
+        // (DiscardedWillTest#theWillStaysDiscardedIfTheNextConnectionEndsBeforeItsConnack)
         if (ended || registered == null) {
             CompletionStage<Void> unused =
                     publishWillOfLastConnection(claimed, othersClosed().thenCompose(closed -> elsewhere));
+            // cancel() ran before the answer, and had no claim to release.
+            // (MetadataOutageTest#refusesNewClientsAfterATimeoutAndReleasesLateClaims)
             if (ended) {
                 releaseUnused(claimed.claim());
             } else {
@@ -347,6 +406,7 @@ public final class SessionOwnership {
                         .thenCompose(closed -> publishWillOfLastConnection(claimed, elsewhere))
                         .thenCompose(decided -> changes),
                 last -> {
+                    // If the connection has ended during the takeover, cancel() has passed the inherited changes on.
                     if (!ended) {
                         inherited = NO_CHANGES; // frees the memory
                         holdMessages(registered, granted);
@@ -357,12 +417,19 @@ public final class SessionOwnership {
                 fault -> failed(fault, onFailure));
     }
 
-    /** The wills of earlier connections precede the messages of this one, and so do messages that wait for them. */
+    /**
+     * A device loses its link, reconnects, and publishes "online" while its will "offline" is still on its way to the
+     * broker. Subscribers would get "offline" last. So the messages of this connection wait for the wills of earlier
+     * connections, and for messages of those connections that wait in the same way.
+     * See {@code WillOrderTest#messagesWaitForTheWillOfTheLastConnectionHoweverLongItTakes}.
+     */
     private void holdMessages(ConnectionSlot own, Granted granted) {
         List<CompletionStage<Void>> earlier = new ArrayList<>(node.registry().holdsBefore(own.claim()));
         earlier.add(node.wills().stored(client, granted.dueWills()));
         if (!earlier.stream().allMatch(each -> each.toCompletableFuture().isDone())) {
-            // Only a takeover shows the old will, but a device gives each connection the same one.
+            // The hold needs the topic of the old will, so that a SUBSCRIBE to that topic can wait. The claim returns
+            // the old will only after a takeover. Otherwise we use the new will, because a device sends the same will
+            // each time.
             DueWill overtaken = granted.claimed().overtaken();
             node.meters().holding.up();
             CompletionStage<Void> unused = hold(own, Stages.all(earlier), overtaken == null ? will : overtaken.will())
@@ -382,7 +449,12 @@ public final class SessionOwnership {
         return hold.released.thenRun(() -> own.hold = null);
     }
 
-    /** The last connection has ended the session with its DISCONNECT, but this claim was faster [MQTT5-3.1.2-23]. */
+    /**
+     * The client has ended its session with a DISCONNECT, and has connected again at once. The new claim reached the
+     * metadata before the end of the old claim, so the metadata has resumed a session that must not exist
+     * [MQTT5-3.1.2-23]. Returns the session as not present, with changes that delete all that it has.
+     * See {@code EndedSessionTest#startsWithoutTheSession}.
+     */
     private Owned emptied(Claimed claimed) {
         LightQueues queues = node.ports().queues();
         SessionState state = claimed.state();
@@ -410,8 +482,13 @@ public final class SessionOwnership {
     }
 
     /**
-     * The metadata knows of no DISCONNECT of the last connection [MQTT-3.1.2-8], but its gateway may [MQTT-3.14.4-3]. Only
-     * this claim has made its will due.
+     * This claim has fenced a connection with a will, so the will is due to this gateway [MQTT-3.1.2-8]. But the old
+     * gateway may have read a DISCONNECT that has not reached the metadata. Its answer then names the epoch of that
+     * connection, and we discard the will [MQTT-3.14.4-3].
+     * See {@code DiscardedWillTest#aDisconnectIsRememberedWhileTheMetadataIsAway}.
+     *
+     * <p>Another epoch in the answer belongs to an earlier connection, and says nothing about this will.
+     * See {@code DiscardedWillTest#aDisconnectDoesNotDiscardTheWillOfALaterConnection}.
      */
     private CompletionStage<Void> publishWillOfLastConnection(Claimed claimed, CompletionStage<LastChanges> elsewhere) {
         DueWill due = claimed.overtaken();
@@ -442,7 +519,10 @@ public final class SessionOwnership {
         if (claim != null) {
             releaseUnused(claim);
         } else if (admission != null && admission.ticket.isWaiting()) {
-            admission.ticket.release(); // the client's next connection would wait for this turn
+            // The claim waits for a permit, and is not sent now. Ending the wait completes the request, for which the
+            // client's next connection waits in UnwrittenChanges.
+            // (ReturningFleetTest#aClientThatLeavesAfterItsLoginLeavesTheQueue)
+            admission.ticket.release();
             admission.permitted.complete(null);
         }
     }
@@ -451,9 +531,16 @@ public final class SessionOwnership {
         return slot == null ? CompletableFuture.completedStage(null) : slot.othersClosed;
     }
 
-    /** A claim without a session lasts until the claim before it has ended, and passes its changes on. */
+    /**
+     * Ends a claim whose connection has ended before its session started. The claim has fenced the connection before
+     * it, so only this claim can still store the unwritten changes of that connection. It therefore waits for them, and
+     * writes them with its release. Otherwise the client would get messages again that it has acknowledged.
+     * See {@code ReconnectTest#connectionWithoutConnackStoresTheChanges}.
+     */
     private void releaseUnused(Claim held) {
-        if (will != null) { // the next claim may come first
+        // A client without a CONNACK has no will. Its next claim may reach the metadata before our release, and make
+        // the will due. (TakeoverTest#refusesAConnectThatHasWaitedTooLongAndLetsTheNextOneWaitToo)
+        if (will != null) {
             discardWill();
         }
         if (slot != null) {
@@ -465,6 +552,8 @@ public final class SessionOwnership {
                 held,
                 () -> othersClosed().thenCompose(closed -> inherited).thenCompose(last -> {
                     unwritten.closed(held, last);
+                    // A connection that moves here has had its CONNACK, so its will counts.
+                    // (MoveTest#aConnectionThatBreaksWhileItArrivesHasItsWill)
                     return moved == null ? release(held, last) : endWithWill(held, last);
                 }));
     }
@@ -481,7 +570,10 @@ public final class SessionOwnership {
         }
     }
 
-    /** The will belongs to this moment, however long it waits to be stored. May be called again. */
+    /**
+     * Notes when the connection has closed. The will may be stored much later, but must not replace a message that was
+     * retained after this time. May be called again; the first call counts.
+     */
     void noteClosed() {
         closedAtMillis = closedAtMillis == 0 ? node.host().millis() : closedAtMillis;
     }
@@ -500,7 +592,11 @@ public final class SessionOwnership {
         return Objects.requireNonNull(slot);
     }
 
-    /** Whether a stopping gateway must keep the connection open for now. If so, {@code close} runs later. */
+    /**
+     * A gateway that stops tells the metadata to delay the will: see {@link DrainedWill}. Returns true if the
+     * connection must stay open until that is stored; {@code close} runs then.
+     * See {@code DrainedWillTest#closesWhenTheDelayIsStoredAndPublishesTheWillAfterIt}.
+     */
     boolean delayWillBefore(Runnable close) {
         if (drainedWill == null && hasWill() && !ended) {
             drainedWill = DrainedWill.delay(node, loop, slot().claim(), () -> claimEnd != null, () -> {
@@ -512,7 +608,10 @@ public final class SessionOwnership {
         return drainedWill != null && drainedWill.isWaiting();
     }
 
-    /** Why the connection ends after a later claim of the client. */
+    /**
+     * Why the connection ends after a later claim of the client. An operator who moves or deletes a session claims it
+     * too, and marks the slot before. See {@code SessionEventsTest#aChangeOfTheSessionByAnOperatorIsNoTakeover}.
+     */
     DisconnectReason takeoverReason() {
         return node.host().millis() < slot().sessionChangeUntilMillis
                 ? DisconnectReason.SESSION_CHANGED
@@ -532,6 +631,7 @@ public final class SessionOwnership {
         ConnectionSlot registered = Objects.requireNonNull(slot);
         ended = true;
         noteClosed();
+        // A client that leaves properly is not flapping, however often it connects.
         if (reason == DisconnectReason.DISCONNECT || reason == DisconnectReason.DISCONNECT_WITH_WILL) {
             node.connectionLimiter().forgive(client);
         }
@@ -542,16 +642,28 @@ public final class SessionOwnership {
         List<SessionChange> progress = LastChanges.ofEnd(held.epoch(), changes).changes();
         unwritten.closed(held, endsSession ? List.of(LastChanges.SESSION_ENDS) : progress);
         node.registry().remove(registered);
+        // The claim is fenced, and its will is the task of the next claim or of the metadata. Usually the next
+        // connection gets our changes with the answer to its takeover.
         if (reason.isClaimLost()) {
-            // The client's next gateway may not reach this one.
+            // In two cases we also send them to the metadata. If the lease has ended, no connection may have followed,
+            // and the metadata still applies the changes of the client's last claim.
+            // (ReconnectTest#acknowledgementsOutlastTheLossOfTheLease)
+            // (TakeoverTest#aReplacedConnectionWritesItsChangesItselfIfItsLeaseIsInDoubt)
             boolean mayLackLease = reason == DisconnectReason.LEASE_LOST
                     || !node.ports().nodes().isLeaseSure();
+            // And if the next connection is at another gateway, that gateway may be unable to reach this one. The
+            // metadata keeps the changes of a fenced claim for a while, where Takeovers.findLateEnd finds them.
+            // (HandoverTest#gatewaysThatAreApartPassTheProgressOnThroughTheMetadata)
             boolean passesOn =
                     isStored && sessions.keepsLateEnds() && node.registry().find(client) == null;
             List<SessionChange> passed = new ArrayList<>(progress);
+            // The end of the session must take the same way.
+            // (HandoverTest#aDisconnectEndsTheSessionIfTheNextGatewayCannotAskForIt)
             if (endsSession && passesOn) {
                 passed.add(LastChanges.SESSION_ENDS);
             }
+            // The next gateway waits for a late end even if it has no changes. Without a lease, only changes are worth
+            // a write.
             if (mayLackLease ? !passed.isEmpty() : passesOn) {
                 endClaim("changes of " + client, held, () -> release(held, passed));
             } else {
@@ -563,8 +675,10 @@ public final class SessionOwnership {
         if (newExpirySeconds != null && isStored) {
             last.add(new SessionChange.ExpiresAfter(newExpirySeconds));
         }
+        // A release ends the claim without its will [MQTT-3.1.2-10] [MQTT-3.14.4-3]. A client that was refused has no
+        // will. (MetadataOutageTest#refusesAPersistentSessionThatCannotBeStoredWithoutItsWill)
+        // And claimEnd shows that a DISCONNECT has discarded the will before the connection ended for another reason.
         if (!hasWill() || !accepted || reason.discardsWill() || claimEnd != null) {
-            // without the will [MQTT-3.1.2-10] [MQTT-3.14.4-3]
             Supplier<CompletionStage<Void>> release = () -> release(held, last);
             endClaim(
                     "claim of " + client,
@@ -573,7 +687,9 @@ public final class SessionOwnership {
             return;
         }
         Supplier<CompletionStage<Void>> withWill = () -> endWithWill(held, last);
-        // A drained client's will is not sent now, and its gateway may be gone before a hold ends.
+        // The end waits during a change of brokers only if something must be sent. The will of a drained client is
+        // delayed, and this gateway may be gone before the change ends.
+        // (DrainedWillTest#aHoldOfMessagesDoesNotDelayTheEndOfADrainedClient)
         boolean sends = drainedWill == null || registered.permit.hasMessages();
         endClaim(
                 "will and claim of " + client,
@@ -582,8 +698,11 @@ public final class SessionOwnership {
     }
 
     /**
-     * Ends the claim behind the held messages: the metadata would refuse to retain them afterwards. Links can break by the
-     * thousand, so their ends also wait for each other.
+     * The connection has closed while its messages wait in a {@link MessageHold}. The metadata retains a message only
+     * under a live claim, and the will must follow the messages. So the claim ends after they have left the hold.
+     * See {@code WillOrderTest#theNextWillFollowsTheHeldMessages}.
+     *
+     * <p>Thousands of links can break together, so {@link BrokenLinks} paces their ends.
      */
     private Supplier<CompletionStage<Void>> behindHeldMessages(
             DisconnectReason reason, Supplier<CompletionStage<Void>> end) {
@@ -601,7 +720,9 @@ public final class SessionOwnership {
     private CompletionStage<Void> endWithWill(Claim held, List<SessionChange> last) {
         CompletionStage<Void> delayed =
                 drainedWill == null ? CompletableFuture.completedStage(null) : drainedWill.stored;
-        // After the end of the lease, only a release can store the changes. It would discard the will before the end.
+        // If the lease has ended, the metadata refuses an end with changes. untilDone then repeats it without them, and
+        // a release stores them afterwards. The release must not come first, because it would discard the will of a
+        // live claim. (HandoverTest#aConnectionWithAWillStoresItsProgressAfterTheEndOfTheLease)
         return untilDone(
                         last,
                         some -> delayed.thenCompose(done -> sessions.end(held, some))
@@ -610,6 +731,8 @@ public final class SessionOwnership {
                                         : CompletableFuture.completedStage(due)))
                 .thenCompose(due -> due.map(owned -> node.wills()
                                 .publishEnded(
+                                        // The rights of the present login decide about the will: the client may have
+                                        // renewed its login since the claim.
                                         holder == null ? owned : new DueWill(owned.claim(), owned.will(), holder),
                                         closedAtMillis,
                                         loop))
@@ -634,7 +757,14 @@ public final class SessionOwnership {
         node.registry().remove(slot());
     }
 
-    /** The session has ended while it was parked, so {@link #end} had no effect on the metadata. */
+    /**
+     * The connection has ended while its session was being parked. Parking has ended the claim, so {@link #end} had no
+     * effect, and the will would wait for the whole time-out of the move. So we take the session back, and end the new
+     * claim. See {@code MoveTest#aConnectionThatBreaksWhileItIsParkedHasItsWillAtOnce}.
+     *
+     * <p>That end has no will if an operator has discarded it.
+     * See {@code MoveObstaclesTest#anOperatorEndsASessionThatIsBeingParked}.
+     */
     void endParked(Payload seal, DisconnectReason reason) {
         CompletionStage<Void> unused = node.pendingWrites()
                 .add(
@@ -664,7 +794,11 @@ public final class SessionOwnership {
         return untilDone(last, changes -> sessions.release(held, changes));
     }
 
-    /** If the store refuses the changes, the claim must end without them. */
+    /**
+     * Ends the claim, and repeats that while the store is away. If the store refuses the changes, the claim ends
+     * without them: otherwise the client would count as connected until this gateway stops.
+     * See {@code TakeoverTest#aClaimEndsWithoutChangesThatTheMetadataRefuses}.
+     */
     private <T> CompletionStage<T> untilDone(
             List<SessionChange> last, Function<List<SessionChange>, CompletionStage<T>> call) {
         CompletionStage<T> done = Retry.on(loop, PAUSES).run(failures -> call.apply(last));

@@ -38,9 +38,14 @@ import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
 import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscribeChecks;
 
 /**
- * Decides whether a login may resume, replace or end the session of another login: only if it has the rights to the
- * subscriptions and to the will that their holder still has. Names alone cannot decide, because some devices have a new
- * one at each login, and the tokens of a fleet may share one. Safe for any thread.
+ * Decides whether a login may resume, replace or end the session of another login, the <i>holder</i>. Otherwise any
+ * user could read the waiting messages of a device, or disconnect it, by using its client id.
+ *
+ * <p>The new login needs each right to the session's subscriptions and will that the holder still has. User names alone
+ * cannot decide, because some devices have a new name at each login, and the tokens of a fleet may share a name.
+ * See {@code SuccessionTest#needsTheRightsThatTheHolderStillHas}.
+ *
+ * <p>Safe for any thread.
  */
 final class Succession {
 
@@ -109,6 +114,8 @@ final class Succession {
      */
     CompletionStage<Outcome> decide(Person next, Occupied session, SessionOwner asking) {
         Person holder = session.holder();
+        // An earlier release has stored the session, or an operator has prepared it for a device that was never
+        // connected. The first login gets a prepared session.
         if (holder == null) {
             return SessionField.NEVER_CONNECTED.isIn(session.state())
                     ? completedStage(Outcome.GRANTED)
@@ -119,11 +126,17 @@ final class Succession {
                         isNarrowed -> isNarrowed ? completedStage(true) : hasRightsTo(session, next, holder, asking))
                 .thenCompose(isAllowed -> isAllowed
                         ? completedStage(Outcome.GRANTED)
+                        // A user who was removed can never return to the session, which must not keep the client id
+                        // blocked. (EveryWayTest#theSessionOfARemovedUserKeepsNoDeviceOutEvenIfTheNameReturns)
                         : users.standingOf(holder)
                                 .thenApply(standing -> standing == Standing.REMOVED ? Outcome.FRESH : Outcome.REFUSED));
     }
 
-    /** The session has no stored owner, so user names and client ids in its filters decide who gets it. */
+    /**
+     * The session has no stored holder, so the user names and client ids in its filters decide. With the rule {@code
+     * home/%u/#}, a filter {@code home/you/#} shows that the session belongs to the user "you".
+     * See {@code SuccessionTest#judgesASessionOfAnEarlierReleaseByItsFilters}.
+     */
     private CompletionStage<Outcome> withoutHolder(Person next, Map<TopicFilter, Qos> filters, SessionOwner asking) {
         Set<Evidence> found = EnumSet.noneOf(Evidence.class);
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
@@ -151,7 +164,10 @@ final class Succession {
                 : Evidence.DENIED;
     }
 
-    /** Whether a filter names a user, and the rules allow it because of that name. */
+    /**
+     * Whether a filter names a user, and the rules allow it because of that name: they deny it to a user with another
+     * name, which the added '~' stands for.
+     */
     private boolean isReservedFor(String user, Person at, TopicFilter filter, Qos qos) {
         String qualified = at.tenant().qualify(user);
         return levelsOf(filter).contains(user)
@@ -163,7 +179,12 @@ final class Succession {
         return List.of(Tenant.local(filter.value()).split("/", -1));
     }
 
-    /** A renewed token keeps a part of the rights of the last one. That of another device has rights of its own. */
+    /**
+     * Whether the new login is the holder with a renewed token that has fewer rights: the same user name, no right that
+     * the holder lacks, and at least one right. Such a device would otherwise be locked out of its own session. The
+     * token of another device of the fleet has the same name, but also rights of its own.
+     * See {@code SuccessionTest#tellsARenewedTokenFromThatOfAnotherDevice}.
+     */
     private CompletionStage<Boolean> isNarrowed(Person next, Person holder, SessionOwner asking) {
         if (!next.user().equals(holder.user())) {
             return completedStage(false);
@@ -174,8 +195,10 @@ final class Succession {
     }
 
     /**
-     * Direct messages need no rule, so the holder's other rights protect them. If some are for this client id, only
-     * these count, because a device with a new name keeps them.
+     * For a session without an allowed subscription. Direct messages may wait in it, and no rule protects them, so the
+     * new login needs the holder's other rights. If some of these name the client id, only those count: a device with a
+     * new user name keeps them, and loses the rights that name its old user.
+     * See {@code SuccessionTest#directMessagesNeedTheOtherRightsOfTheHolder}.
      */
     private CompletionStage<Boolean> mayReadDirectQueue(Person next, Person holder, SessionOwner asking) {
         List<Right> all = permissions.rightsToCompare(next, holder);
@@ -195,10 +218,14 @@ final class Succession {
 
     private CompletionStage<Boolean> hasRightsTo(Occupied session, Person next, Person holder, SessionOwner asking) {
         Will will = session.will();
+        // A takeover publishes the holder's will, so the new login could cause a message that it may not publish.
+        // (EveryWayTest#cleanSessionOfAnotherUser)
         if (will != null && !mayLeave(next, will) && mayLeave(holder, will)) {
             return completedStage(false);
         }
         String node = session.node();
+        // The metadata has the subscriptions of a stored session. Those of a clean session are known only to its
+        // gateway.
         if (node == null) {
             Map<TopicFilter, Qos> filters = session.state().subscriptions();
             return anyOf(filters.entrySet(), each -> checks.mayHave(holder, each.getKey(), each.getValue()), asking)
@@ -210,6 +237,8 @@ final class Succession {
         Question question = new Question(next, session.claim().epoch());
         return (node.equals(ports.nodes().self()) ? answer(question) : SERVICE.ask(ports.peers(), node, question))
                 .thenApply(verdict -> {
+                    // The subscriptions are not known, so nothing is granted. The caller claims again.
+                    // (SuccessionTest#aGatewayThatCannotTellAllowsNothing)
                     if (verdict == Verdict.UNKNOWN) {
                         throw new GatewayException(
                                 GatewayException.Category.RETRY, next.client() + " is connecting or leaving");
@@ -265,7 +294,11 @@ final class Succession {
                 .thenApply(lacksOne -> !lacksOne);
     }
 
-    /** All devices of a fleet may have the same partial subscription, and get different topics through it. */
+    /**
+     * Whether the holder gets a topic through a partial subscription that the new login would not get. All devices of a
+     * fleet may subscribe to {@code #}, and the rules give each device only its own topics, so the filters alone prove
+     * nothing. See {@code SuccessionTest#needsTheTopicsThatAPartialSubscriptionGets}.
+     */
     private CompletionStage<Boolean> readsMore(
             Person holder, Person next, Map<TopicFilter, Qos> filters, SessionOwner owner) {
         List<TopicFilter> areas = permissions.areasToCompare(holder, next);

@@ -48,11 +48,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Ends the old connection of a client, group, queue or forward that this node claims [MQTT-3.1.4-2]; see ADR 014. The
- * session continues when its last node has released it, or when the lease or the process of that node has ended. A node that
- * runs but cannot be reached learns of the claim from the metadata.
+ * new connection also gets the changes of the session that the old connection has not written.
  *
- * <p>The new connection also gets the changes of the session that the old one has not written, from this node or with
- * the answer of the other. Safe for any thread.
+ * <p>The class has both sides. The new gateway asks in {@link #disconnectElsewhere}, and the old gateway answers in
+ * {@link #answer}. The new gateway goes on without an answer only if the process or the lease of the old gateway has
+ * ended, or the metadata has told the old gateway of the claim. Safe for any thread.
  */
 public final class Takeovers implements RouteListener {
 
@@ -99,10 +99,18 @@ public final class Takeovers implements RouteListener {
     /** The claims that wait for the answer of another node; one for each connection at most. */
     private final Map<Claim, Waiting> waiting = new ConcurrentHashMap<>();
 
-    /** @param epoch as in {@link LastChanges} */
+    /**
+     * Tells the connection with the claim {@code later} that a DISCONNECT has ended its session.
+     *
+     * @param epoch as in {@link LastChanges}
+     */
     private record SessionEnd(Claim later, long epoch) {}
 
-    /** @param withoutAnswer counts if the answer is lost */
+    /**
+     * A claim that waits for the answer to its takeover.
+     *
+     * @param withoutAnswer counts if the answer is lost
+     */
     private record Waiting(Claimed claimed, CompletableFuture<LastChanges> withoutAnswer) {}
 
     Takeovers(Host host, Ports ports, ConnectionRegistry registry, WillPublisher wills, Duration patience) {
@@ -127,11 +135,21 @@ public final class Takeovers implements RouteListener {
         SESSION_END.serve(peers, (node, end) -> CompletableFuture.completedStage(acceptEnd(end)));
     }
 
+    /**
+     * The old gateway's side: closes the connections before the asked claim, waits until their last messages are
+     * stored, and answers with their unwritten changes. If it answered earlier, the messages of the new connection
+     * could overtake those of the old connection.
+     * See {@code TakeoverTest#leavesUnsentQos2MessagesToTheOtherNode_MQTT_4_3_3_2}.
+     */
     private CompletionStage<Payload> answer(Claim asked, String node) {
-        boolean endsAll = asked.epoch() == LEASE_ENDED && !nodes.isLeaseSure(); // it may have a new lease
+        // The other gateway believes that our lease has ended, and has not sent its claim yet, so it asks for all
+        // connections of the client. If we have a new lease by now, its request is outdated and must close nothing.
+        // (TakeoverTest#keepsItsClientsIfAnotherNodeDoesNotKnowOfItsNewLease)
+        boolean endsAll = asked.epoch() == LEASE_ENDED && !nodes.isLeaseSure();
         Claim claim = endsAll ? new Claim(asked.client(), Long.MAX_VALUE) : asked;
         CompletionStage<Void> closed =
                 registry.afterArrival(claim.client()).thenCompose(arrived -> registry.disconnectOlder(claim, node));
+        // Without a lease, our own pending claims for the client may get no answer, so we do not wait for them.
         CompletionStage<LastChanges> kept = endsAll ? unwritten.knownBefore(claim) : unwritten.before(claim);
         return awaitBriefly(closed, asked)
                 .thenCompose(isHeld -> isHeld
@@ -140,11 +158,22 @@ public final class Takeovers implements RouteListener {
                 .thenCompose(isHeld -> isHeld
                         ? CompletableFuture.completedStage(LastChanges.ASK_AGAIN)
                         : kept.thenApply(last -> encodeAnswer(
+                                // A store that does not keep what was sent ahead does not name fenced claims either:
+                                // see ofFenced.
                                 endsAll || sessions.storesSentAhead() ? last : ofFenced(claim, last, false), claim)));
     }
 
     /**
-     * Waits for a step of the old connection, but not for long: a slow broker must not keep the client out.
+     * Waits for a step of the old connection, but only for {@code takeoverTimeoutMs}: a slow broker must not keep the
+     * client out. See {@code TakeoverTest#aSlowSendHoldsUpItsRepetitionButNotTheConnack_MQTT_4_3_3_2}.
+     *
+     * <p>While the brokers in use change, the store holds all messages on purpose. The old connection's messages would
+     * then leave after those of the new connection. So if the store has held messages at the start or at the end of the
+     * wait, the other gateway is told to ask again.
+     * See {@code TakeoverTest#waitsForHeldMessagesUntilTheyAreStoredOrHaveFailed}.
+     *
+     * <p>That makes no sense if our lease has ended or may have ended, because the other gateway does not wait for us
+     * then. See {@code TakeoverTest#asksForANewQuestionOnlyAfterAHoldAndWithASureLease}.
      *
      * @return whether the step is unfinished after a time in which messages were held. The other node then asks again,
      *     unless it no longer waits for this one's lease
@@ -165,7 +194,8 @@ public final class Takeovers implements RouteListener {
             return answer;
         }
         changesLost.increment();
-        // Without the changes of subscriptions, which the client has no answer to, the others may fit.
+        // The answer is too large for a frame. The client has no SUBACK or UNSUBACK for unwritten changes of
+        // subscriptions, so these are left out first. If the rest is too large as well, the client gets messages again.
         List<SessionChange> progress = last.changes().stream()
                 .filter(each ->
                         !(each instanceof SessionChange.Subscribed || each instanceof SessionChange.Unsubscribed))
@@ -175,8 +205,10 @@ public final class Takeovers implements RouteListener {
     }
 
     /**
-     * Ends the claim of a connection that leaves messages or a will. While these would be held, the claim goes on, so that
-     * the client's next connection takes it over and waits for them.
+     * Ends the claim of a closed connection that still has messages or a will to store. While the brokers in use
+     * change, the store holds these. If the claim ended now, the client's next gateway would find no connection to wait
+     * for, and its messages could be stored first. So the claim lasts until the held messages are stored.
+     * See {@code TakeoverTest#theClaimOfAClosedConnectionLastsWhileItsMessageOrWillIsHeld}.
      *
      * @param end is called on the event loop
      */
@@ -190,13 +222,16 @@ public final class Takeovers implements RouteListener {
     }
 
     /**
-     * Tells the client's next connection that the session has ended. The answer to its takeover does too, but may be lost.
+     * Tells the client's next connection that a DISCONNECT has ended the session. The answer to its takeover says so
+     * too, but may be lost, and {@code PublishFlow} must be sure before it stores an unrecorded message of QoS 2.
+     * See {@code UnrecordedMessageTest#theSessionEndsAlsoIfTheAnswerToTheTakeoverIsLost}.
      *
      * @return whether that connection has confirmed that it does not resume the session; never fails
      */
     CompletionStage<Boolean> tellEnd(ConnectionSlot slot) {
         return host.within(patience, slot.asked)
                 .thenCompose(next -> {
+                    // The next connection is at this gateway, and gets the end from UnwrittenChanges.
                     if (next.node().isEmpty()) {
                         return CompletableFuture.completedStage(true);
                     }
@@ -207,6 +242,14 @@ public final class Takeovers implements RouteListener {
                 .exceptionally(unconfirmed -> false);
     }
 
+    /**
+     * The new gateway's side of {@link #tellEnd}. Returns true only if the connection will certainly not resume the
+     * session: it still waits for its takeover, and has not gone on without an answer.
+     *
+     * <p>The end must also be that of the claim which this claim has fenced, or the session is a later session. That
+     * does not matter if the claim has found no session.
+     * See {@code UnrecordedMessageTest#itIsStoredIfTheNextConnectionLearnsOfTheEnd}.
+     */
     private boolean acceptEnd(SessionEnd end) {
         Waiting next = waiting.get(end.later);
         return next != null
@@ -220,7 +263,16 @@ public final class Takeovers implements RouteListener {
         return new LastChanges(epoch, List.of(LastChanges.SESSION_ENDS));
     }
 
-    /** A session must end with its DISCONNECT also if the store does not tell the fenced claim [MQTT5-3.1.2-23]. */
+    /**
+     * For stores of earlier formats and of plug-ins, which do not say which claim a new claim has fenced. The new
+     * connection then ignores the changes of closed connections, because a third connection may have come in between.
+     * But a session must end with its DISCONNECT [MQTT5-3.1.2-23]. So if this gateway has seen no claim in between, it
+     * gives that change the epoch {@link Claimed#UNKNOWN}, which each claim accepts.
+     * See {@code EndedSessionTest#startsWithoutTheSession}.
+     *
+     * <p>With a claim in between, the end would delete the session which that claim has begun.
+     * See {@code EndedSessionTest#keepsALaterSessionOfTheSameGateway}.
+     */
     private LastChanges ofFenced(Claim later, LastChanges last, boolean isHere) {
         return last.changes().contains(LastChanges.SESSION_ENDS)
                         && unwritten.isDirectlyFollowed(new Claim(later.client(), last.epoch()), isHere)
@@ -247,8 +299,10 @@ public final class Takeovers implements RouteListener {
     }
 
     /**
-     * Requests a claim. The metadata names a previous node without a lease only for a stored session, and not in earlier
-     * formats. So each such node closes the client's connection first, and this node writes its last changes for it.
+     * Requests a claim. A gateway that is cut off from the metadata loses its lease, but keeps its clients. The answer
+     * to our claim names such a gateway only for a stored session, and never in earlier formats, so the client could be
+     * connected twice. Therefore each linked gateway without a lease closes the client's connection first, and we write
+     * its last changes for it. See {@code TakeoverTest#takesTheConnectionAndTheProgressFromANodeWithoutALease}.
      *
      * @param claim is called on the event loop
      */
@@ -262,7 +316,9 @@ public final class Takeovers implements RouteListener {
                         .thenComposeAsync(released -> claim.get(), loop);
     }
 
-    /** The store ignores the changes unless their claim is the latest. */
+    /**
+     * Writes the last changes of a gateway without a lease. The store ignores them if the client has had a later claim.
+     */
     private CompletionStage<Void> releaseFor(String node, ClientId client) {
         return host.within(LONGEST_WAIT_FOR_CHANGES, askToRelease(node, new Claim(client, LEASE_ENDED)))
                 .handle((answer, fault) -> readAnswer(answer))
@@ -280,6 +336,8 @@ public final class Takeovers implements RouteListener {
      */
     CompletionStage<LastChanges> disconnectElsewhere(Claimed claimed, EventExecutor loop) {
         String node = claimed.previousNode();
+        // A gateway with neither a lease nor a link has no right to the client, and cannot answer.
+        // (TakeoverTest#doesNotAskANodeThatHasNeitherALeaseNorALink)
         if (node == null || (nodes.find(node).isEmpty() && !isConnected(node))) {
             return CompletableFuture.completedStage(LastChanges.NONE);
         }
@@ -294,22 +352,32 @@ public final class Takeovers implements RouteListener {
             return found.thenCompose(last -> {
                 waiting.remove(claimed.claim());
                 withoutAnswer.complete(last);
+                // If acceptEnd has completed withoutAnswer first, we have promised not to resume the session, and must
+                // keep that promise although the answer is lost.
+                // (UnrecordedMessageTest#theSessionEndsAlsoIfTheAnswerToTheTakeoverIsLost)
                 return answer == null ? withoutAnswer : found;
             });
         });
     }
 
-    /** Completes with the answer of the node; with null if this one goes on without it. */
+    /** Asks the old gateway until it answers. Completes with the answer, or with null if we go on without it. */
     private CompletionStage<@Nullable Payload> awaitRelease(String node, Claimed claimed, EventExecutor loop) {
         Optional<Node> run = nodes.find(node);
         CompletableFuture<@Nullable Payload> done = new CompletableFuture<>();
+        // While the old gateway has the lease that it had at our claim, we ask until its process has ended. After that
+        // lease, we ask only while it is still linked. A gateway that has restarted under the same name has nothing to
+        // release. (TakeoverTest#waitsForTheEndOfTheLeaseOfANodeThatCannotBeTold)
+        // (TakeoverTest#doesNotRepeatTheRequestToADeadNode)
         Retry retry = Retry.on(loop, PAUSES)
                 .asLongAs(() -> !done.isDone()
                         && ((run.isPresent() && nodes.find(node).equals(run))
                                 ? !peers.hasStopped(node)
                                 : peers.withoutLease().contains(node)));
         Runnable giveUpChanges = () -> done.complete(null);
-        // A silent peer link can outlast connectTimeoutMs, so the metadata is asked too.
+        // On a silent link, the request neither fails nor is answered before the client gives up. So after a second we
+        // also wait until the metadata has told each gateway of our claim; the old gateway closes its connection then.
+        // It gets a last moment for its answer, because it may only have hung.
+        // (TakeoverTest#sendsConnackIfTheMetadataHasToldANodeWhoseLinkIsSilent)
         unlessDone(
                 done,
                 loop,
@@ -317,7 +385,11 @@ public final class Takeovers implements RouteListener {
                 () -> whenClaimIsKnown(retry, () -> unlessDone(done, loop, LONGEST_WAIT_FOR_CHANGES, giveUpChanges)));
         CompletionStage<Payload> unused = retry.run(failures -> askToRelease(node, claimed.claim())
                         .whenComplete((answer, fault) -> {
-                            // The first failure may be a reset, after which the node can still pass its changes on.
+                            // The first failure may be a broken connection, which the next attempt mends.
+                            // (TakeoverTest#asksAgainAfterABrokenConnection)
+                            // After the second failure, we wait until the old gateway knows of our claim from the
+                            // metadata, and has left its changes there.
+                            // (TakeoverTest#sendsConnackIfTheMetadataHasToldAnUnreachableNode)
                             if (fault != null && failures == 1) {
                                 whenClaimIsKnown(retry, () -> {
                                     CompletionStage<Void> unusedWait = retry.run(again -> findLateEnd(claimed))
@@ -341,11 +413,18 @@ public final class Takeovers implements RouteListener {
                         found.orElseThrow(() -> new GatewayException(Category.RETRY, fenced + " has not ended"))));
     }
 
-    /** The peers follow the list of nodes a moment later. */
+    /**
+     * Whether a gateway that has lost its lease can still be asked. The links follow the list of nodes a moment later,
+     * so the gateway may not be listed as without a lease yet.
+     * See {@code HandoverTest#aGatewayWithoutALeasePassesTheProgressToOneWithAnOutdatedList}.
+     */
     private boolean isConnected(String node) {
         return peers.isLinked(node) || peers.withoutLease().contains(node);
     }
 
+    /**
+     * Runs the task when each gateway with a lease knows our claim; never with a store that does not announce claims.
+     */
     private void whenClaimIsKnown(Retry retry, Runnable task) {
         if (sessions.announcesClaims()) {
             CompletionStage<Void> unused =
@@ -386,6 +465,8 @@ public final class Takeovers implements RouteListener {
      * @return completes on any thread; never fails
      */
     CompletionStage<List<SessionChange>> inherited(Claimed claimed, CompletionStage<LastChanges> elsewhere) {
+        // A new session inherits nothing, and a claim that has ended before ours has written all its changes. Changes
+        // that this gateway still keeps are older then.
         if (!claimed.isPresent() || claimed.fencedEpoch() == 0) {
             return CompletableFuture.completedStage(List.of());
         }
@@ -400,7 +481,10 @@ public final class Takeovers implements RouteListener {
                 .thenApply(last -> last.of(fenced));
     }
 
-    /** If the store does not tell, only a connection that is still open here passes its progress on. */
+    /**
+     * The epoch of the claim whose changes the new connection may apply. If the store does not name it, only a
+     * connection that is still open here is known to be the client's last connection.
+     */
     private long fencedEpoch(Claimed claimed) {
         if (claimed.fencedEpoch() != Claimed.UNKNOWN) {
             return claimed.fencedEpoch();
@@ -415,7 +499,11 @@ public final class Takeovers implements RouteListener {
     @Override
     public void removed(TopicFilter filter) {}
 
-    /** The metadata reports the client at another node. */
+    /**
+     * The metadata reports the client at another gateway. That gateway may be unable to reach this one, so we close the
+     * connection without waiting for its request.
+     * See {@code TakeoverTest#closesAClientThatTheMetadataReportsElsewhere}.
+     */
     @Override
     public void joined(ClientId client, String node) {
         unwritten.claimedElsewhere(client);

@@ -335,4 +335,21 @@ final class ReturningFleetTest {
         assertThat(fakes.claims.size()).isEqualTo(PERMITS);
         fakes.claims.open();
     }
+
+    @Test
+    void aClaimThatWaitsForAPermitTimesOutWithoutTheMetadata() {
+        fakes.logins.shut();
+        TestClient waiting = begin("waiting");
+        gateway.pass(Duration.ofMillis(60));
+        takeAllPermits();
+        IntStream.range(0, PERMITS).forEach(i -> fakes.logins.carryOut(1));
+        fakes.logins.open();
+        gateway.run();
+        fakes.member.leaseIsSure(false);
+
+        gateway.pass(Duration.ofSeconds(20));
+
+        assertThat(waiting.received()).containsExactly("CONNACK 3");
+        fakes.claims.open();
+    }
 }

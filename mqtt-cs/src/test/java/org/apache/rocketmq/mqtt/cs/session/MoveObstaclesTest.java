@@ -105,15 +105,15 @@ final class MoveObstaclesTest {
 
     @Test
     void aConnectionWhoseDisconnectWaitsDoesNotMove() {
-        TestClient device = device(PERSISTENT);
+        TestClient device = next.openAtFront();
         fakes.appends.shut();
-        device.send(publish("a", "last", 1, 1), disconnect());
+        device.send(PERSISTENT, publish("a", "last", 1, 1), disconnect());
 
         device.fire(MoveRequest.REQUIRED);
 
-        assertThat(old.gauge("mqtt_connections_leaving")).isZero();
+        assertThat(next.gauge("mqtt_connections_leaving")).isZero();
         fakes.appends.open();
-        old.run();
+        next.run();
         assertThat(device.isOpen()).isFalse();
     }
 

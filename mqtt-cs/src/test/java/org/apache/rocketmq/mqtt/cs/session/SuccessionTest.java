@@ -139,8 +139,9 @@ final class SuccessionTest {
     void aGatewayThatCannotTellAllowsNothing() {
         for (String node : List.of("here", "unreachable")) {
             assertThat(allows("allow both", "allow both", node)
-                            .handle((isAllowed, fault) ->
-                                    GatewayException.of(fault).category()))
+                            .handle((isAllowed, fault) -> fault == null
+                                    ? isAllowed
+                                    : GatewayException.of(fault).category()))
                     .isCompletedWithValue(GatewayException.Category.RETRY);
         }
     }

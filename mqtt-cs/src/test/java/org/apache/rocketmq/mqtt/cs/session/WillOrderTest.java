@@ -275,9 +275,10 @@ final class WillOrderTest {
 
     @Test
     void aSessionThatEndsWhileItWaitsForItsWillIsNotResumed() {
-        resumeBeforeItsWill("status").drop();
+        TestClient back = resumeBeforeItsWill("status");
         fakes.ends.shut();
 
+        back.drop();
         fakes.appends.open();
         gateway.run();
 

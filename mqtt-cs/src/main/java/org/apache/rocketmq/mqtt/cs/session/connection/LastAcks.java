@@ -65,8 +65,8 @@ public final class LastAcks {
         isWaiting = true;
         awaitsDisconnect = mayHaveUnreadEnd && honoursDisconnect();
         if (reason == DisconnectReason.TAKEN_OVER) {
-            // The client's next CONNECT can overtake its last packets on another thread, so the socket is read once
-            // more.
+            // The client's next CONNECT can overtake its last packets on another thread. A scheduled task runs after
+            // the event loop has read the socket once more.
             awaitsInput = true;
             Future<?> unused = schedule.apply(
                     () -> {
@@ -83,8 +83,12 @@ public final class LastAcks {
     }
 
     /**
-     * Whether the session handles an input. Other packets than acknowledgements count as unread from the first for which
-     * the gateway has no room, or which needs deliveries that end with a stop. A stop can take long, so it answers pings.
+     * Returns whether the session handles an input. From the first request that it cannot take, all later requests are
+     * dropped too, so that none overtakes a request which the client repeats. It cannot take a request without room,
+     * nor a SUBSCRIBE or UNSUBSCRIBE during a stop, which has ended the deliveries that these wait for.
+     *
+     * <p>Acknowledgements of deliveries always count. A stop can take long, so it also answers pings.
+     * See {@code PacketOrderTest#aStopAnswersAPingBehindASubscribeThatItDoesNotRead}.
      */
     public boolean admit(Object input, boolean hasRoom) {
         ignoresOthers |= !hasRoom || (reason == DisconnectReason.SHUTDOWN && needsDeliveries(input));
@@ -111,6 +115,8 @@ public final class LastAcks {
 
     /** To be called after each packet. */
     public void check() {
+        // Only a stored session or a group sends an unacknowledged message again.
+        // (ReconnectTest#takeoverWaitsForAnAcknowledgementOnItsWay)
         boolean mayComeAgain = writer.isStored() || DeliveryReport.hasSharedSubscriptions(delivery);
         if (!isWaiting
                 || isCancelled
@@ -121,7 +127,8 @@ public final class LastAcks {
         }
         isWaiting = false;
         if (reason == DisconnectReason.SHUTDOWN && writer.isStored()) {
-            // this gateway may be gone when the client's next gateway asks for the changes
+            // This gateway may be gone when the client's next gateway asks for the changes, so they are written before
+            // the client is disconnected. (ReconnectTest#gatewayThatStopsStoresTheLastAcknowledgementBeforeItCloses)
             delivery.afterPlaces(none -> {
                 CompletionStage<Void> unused = writer.flush().whenComplete((stored, fault) -> finish());
             });

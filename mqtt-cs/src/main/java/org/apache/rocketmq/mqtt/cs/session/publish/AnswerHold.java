@@ -13,13 +13,17 @@ import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the answers to a client's message behind its PUBACK. A device publishes a report, and blocks until the PUBACK. A
- * service gets the report before it is stored, and its answer takes the same shortcut. The device's library runs the handler
- * inside its publish call; the handler publishes too, and discards the first PUBACK, so the device hangs.
+ * Keeps the answers to a client's message behind its PUBACK.
  *
- * <p>No gateway can tell an answer, so all messages wait. That would slow a client that streams in both directions. Such a
- * client does not block, and only the first of its messages can take the shortcut. So only a message that is published
- * while no other awaits its PUBACK has a hold, and the hold ends at a second message unless it took the shortcut.
+ * <p>A device publishes a report, and blocks until the PUBACK. The report is offered to a service before it is stored,
+ * and the service's answer is offered to the device, so the answer would arrive before the PUBACK. The device's library
+ * runs its handler inside the publish call. The handler publishes too, and discards the first PUBACK, so the device
+ * hangs. See {@code AnswerHoldTest#anAnswerFollowsThePubAckAndHurriesTheWrite}.
+ *
+ * <p>A gateway cannot tell which message is an answer, so all messages to the client wait. That would slow a client
+ * that streams in both directions. But such a client does not block, and only its first message can be offered. So a
+ * hold begins only for a message that is published while no other awaits its PUBACK. It ends at a second message,
+ * unless the first message was offered. See {@code AnswerHoldTest#aClientThatStreamsIsNotSlowed}.
  *
  * <p>Event loop only; ends with the PUBACK.
  */
@@ -58,6 +62,12 @@ final class AnswerHold implements AwaitedAck {
         if (hasEnded) {
             return false;
         }
+        // At first, even a message that is not offered holds deliveries back, because it may be offered or stored at
+        // any moment. If the broker takes longer, only an offered message can have an answer.
+        // (AnswerHoldTest#aReportThatCannotBeStoredDoesNotStopDeliveries)
+        // (AnswerHoldTest#aReportThatSubscribersHaveIsAwaitedAtASlowBroker)
+        // During a failure of the cluster, the PUBACK may take very long, and deliveries go on.
+        // (AnswerHoldTest#aFailureOfTheClusterEndsTheWaitForAReportThatSubscribersHave)
         return nanosOfPatience() > 0
                 ? isOnlyMessage || history.isOffered()
                 : history.isOffered() && brokersAnswer.getAsBoolean();
@@ -78,6 +88,7 @@ final class AnswerHold implements AwaitedAck {
         }
         waiting.add(task);
         if (check == null) {
+            // The write of the client's message may be waiting for a batch, which would now delay a delivery.
             hurry();
             checkLater();
         }

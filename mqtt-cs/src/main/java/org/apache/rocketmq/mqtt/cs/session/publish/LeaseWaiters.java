@@ -39,7 +39,9 @@ public final class LeaseWaiters {
         return nodes.isLeaseSure() || host.nanos() - renewedAtNanos < ELECTION_NANOS;
     }
 
-    /** Whether the lease is sure. If not, the task runs once, on any thread, when it is worth asking again. */
+    /**
+     * Returns true if the lease is sure. Otherwise the task runs once, on any thread, when it is worth asking again.
+     */
     boolean awaitSure(Runnable task, EventExecutor loop) {
         if (nodes.isLeaseSure()) {
             return true;
@@ -49,7 +51,8 @@ public final class LeaseWaiters {
                 Timers.after(loop, POLL_MILLIS, () -> wake(task));
             }
         }
-        return nodes.isLeaseSure() && remove(task); // a renewal may have come in between
+        // A renewal between the first check and the registration has not seen the task. If it is gone, it was woken.
+        return nodes.isLeaseSure() && remove(task);
     }
 
     synchronized boolean remove(Runnable task) {

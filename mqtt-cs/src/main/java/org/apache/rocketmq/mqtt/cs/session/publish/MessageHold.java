@@ -19,9 +19,9 @@ import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the messages of a connection until what must precede them is stored, such as the will of the client's last
- * connection, or an offered message that they may answer. They are neither retained nor stored before, and keep their order. {@code PendingRequests} limits them.
- * Event loop only.
+ * Holds the messages of a connection until something that must precede them is stored: the will of the client's last
+ * connection, or an offered message that they may answer. They are neither retained nor stored before, and keep their
+ * order. {@code PendingRequests} limits them. Event loop only.
  */
 public final class MessageHold {
 
@@ -75,7 +75,10 @@ public final class MessageHold {
         return will != null && !released.isDone() && filter.matches(will.topic());
     }
 
-    /** The connection has ended. */
+    /**
+     * The connection has ended. Its held messages are still stored, unless that takes too long.
+     * See {@code WillOrderTest#heldMessagesOfAClosedConnectionFailWhenTheWillCannotBeStored}.
+     */
     public void close() {
         if (held.isEmpty()) {
             release(null);
@@ -87,7 +90,7 @@ public final class MessageHold {
         }
     }
 
-    /** A message that comes meanwhile still gets in line. */
+    /** A message that is added during this loop is released by it too, behind the others. */
     private void release(@Nullable Throwable fault) {
         for (CompletableFuture<Void> next = held.poll(); next != null; next = held.poll()) {
             Stages.complete(next, fault);

@@ -47,7 +47,13 @@ import org.jspecify.annotations.Nullable;
  * Handles the messages that a client publishes: checks them, gives them to the {@link PublishStore}, and acknowledges
  * them when they are stored. {@link PendingRequests} limits how many wait for that.
  *
- *  <p>Event loop only; ends with the session.
+ * <p>Most conditions here concern the end of a connection, and follow from one question: does the client send the
+ * message again? It repeats unacknowledged messages of QoS 1 and 2 if its session goes on. Such a message may be left
+ * unstored, but then no later message may be stored before it [MQTT-4.6.0-5]. The client does not repeat a message of
+ * QoS 0, or of a session that ends. Such a message is stored even after a takeover, unless it could follow messages of
+ * the next connection.
+ *
+ * <p>Event loop only; ends with the session.
  */
 public final class PublishFlow {
 
@@ -66,7 +72,10 @@ public final class PublishFlow {
     /** Null until the client publishes. */
     private @Nullable PublishHistory history;
 
-    /** Null unless the first of the {@link #pubAcks} was added when there was no other. */
+    /**
+     * Holds deliveries back until the first of the {@link #pubAcks} is sent. Null unless that message was published
+     * alone.
+     */
     private @Nullable AnswerHold answers;
 
     private boolean hasSentPubAck;
@@ -75,9 +84,10 @@ public final class PublishFlow {
 
     private final PublishPermit permit;
 
-    /** Whether a message was left for the client to send again. */
+    /** Whether a message was left for the client to send again. No later message of QoS 1 may be stored then. */
     private boolean hasDropped;
 
+    /** The gateways at which earlier connections may still be sending messages of QoS 2, with their incarnations. */
     private Map<String, Long> unfinished = Map.of();
 
     /** Null until a persistent session publishes at QoS 2. */
@@ -120,6 +130,8 @@ public final class PublishFlow {
     public void resume(SessionState state) {
         unfinished =
                 SessionField.UNFINISHED_SENDS.isIn(state) ? SessionField.UNFINISHED_SENDS.valuesIn(state) : Map.of();
+        // The client has released all its messages of QoS 2, so it repeats none that would have to wait for these
+        // gateways.
         if (state.received().isEmpty()) {
             forgetUnfinished();
         } else {
@@ -143,7 +155,10 @@ public final class PublishFlow {
         return history;
     }
 
-    /** The next messages may answer one that the client has got. */
+    /**
+     * The client was sent a message, and its next messages may be answers. Subscribers of both must get the answers
+     * second: see {@link PublishHistory#afterDelivery}.
+     */
     public void followDelivery(boolean isRecent) {
         history = history == null ? null : history.afterDelivery(isRecent);
     }
@@ -179,7 +194,15 @@ public final class PublishFlow {
         return permit.hasMessages();
     }
 
-    /** Whether no other message of the client may be on its way to the store beside this one: see {@link PublishStore}. */
+    /**
+     * Whether no other message of the client may be on its way to the store beside this one. A repeated retained
+     * message of QoS 2 is searched for first, and retained only if it is not found. A later message of the client would
+     * be retained during the search, and then be replaced by the older message.
+     * See {@code PacketOrderTest#aRepeatedMessageOfQos2ThatWasNotStoredIsRetainedBeforeTheNext}.
+     *
+     * <p>The search also withdraws the client's earlier messages from the store.
+     * See {@code PacketOrderTest#aRepeatedRetainedMessageOfQos2WaitsForEarlierMessages}.
+     */
     public boolean isStoredAlone(Publish publish) {
         return publish.retain()
                 && publish.qos() == Qos.EXACTLY_ONCE
@@ -201,7 +224,10 @@ public final class PublishFlow {
             return;
         }
         permit.leaveSession();
-        if (leftAt == null && node.ports().nodes().isLeaseSure()) { // otherwise it may have left long ago
+        // The time tells isAwaited that the client's next connection still waits for this one. Without a sure lease,
+        // that connection may have gone on long ago.
+        // (LastMessagesTest#aFencedMessageOfACleanSessionIsRetainedOnlyWithASureLease)
+        if (leftAt == null && node.ports().nodes().isLeaseSure()) {
             leftAt = node.ports().pauses().now();
         }
     }
@@ -217,6 +243,8 @@ public final class PublishFlow {
             records.close();
         }
         IdentityHashMap<Publish, Retaining> unstored = retainedAhead;
+        // Other writers of a topic wait for a message that was retained ahead until it is stored. They must not wait
+        // for messages that will never be stored now. Messages in the hold still will, so this follows the hold.
         if (unstored != null) {
             Runnable abandon = () -> unstored.values().forEach(Retaining::abandon);
             CompletionStage<Void> unused =
@@ -237,6 +265,9 @@ public final class PublishFlow {
                             publish.packetId()));
         }
         int packetId = publish.packetId();
+        // The client repeats a message that this connection has accepted, and it is not stored again [MQTT-4.3.3-2]. If
+        // the first PUBREC still waits for the store, it answers both packets.
+        // (PublishFlowTest#storesARepeatedQos2PublishOnceWhileTheFirstIsBeingStored_MQTT_4_3_3_2)
         if (publish.qos() == Qos.EXACTLY_ONCE && received().isOfThisConnection(packetId)) {
             node.meters().published(publish.qos());
             if (!awaitsPubRec(packetId)) {
@@ -254,7 +285,8 @@ public final class PublishFlow {
         }
         node.meters().published(publish.qos());
         node.observer().published(publish.topic(), connection.client().id());
-        PublishHistory present = history(); // a message that waits must not enter the next one
+        // A delivery replaces the history. A message that waits keeps the history of the time when it was published.
+        PublishHistory present = history();
         switch (publish.qos()) {
             case AT_MOST_ONCE -> storeAndAcknowledge(publish, null, message -> store(publish, message, present));
             case AT_LEAST_ONCE -> {
@@ -265,6 +297,7 @@ public final class PublishFlow {
         }
     }
 
+    /** Only a message that is published while no other awaits its PUBACK begins an {@link AnswerHold}. */
     private void holdAnswers(PublishHistory present) {
         if (answers != null) {
             answers.followed();
@@ -280,8 +313,10 @@ public final class PublishFlow {
                 && queues.recentPoint().marks().keySet().stream().noneMatch(queues::hasFailed);
     }
 
-    /** A message is finished. Its PUBACK may wait for an earlier one. */
+    /** A message is finished. Ends the {@link AnswerHold} if a PUBACK has gone out. */
     private void releaseAnswers(Publish publish, @Nullable PendingAck ack) {
+        // The hold belongs to the oldest message of QoS 1. A later message may be stored first, but its PUBACK is not
+        // sent then.
         if (publish.qos() != Qos.AT_LEAST_ONCE || ack == null || !ack.isSent()) {
             return;
         }
@@ -325,20 +360,27 @@ public final class PublishFlow {
     }
 
     /**
-     * The client has left, and these messages still wait for earlier packets. The metadata refuses to retain them after
-     * the client's next claim, so that happens now. They are stored when it is their turn.
+     * The client has sent DISCONNECT or closed its socket, and these messages still wait behind earlier packets, such
+     * as a SUBSCRIBE. If the client reconnects at once, its new claim makes the metadata refuse to retain them. So they
+     * are retained now, and stored later in their order.
+     * See {@code PacketOrderTest#aRetainedMessageBehindASubscribeIsKeptIfTheClientReturnsAtOnce}.
      *
-     * <p>A message that may close the connection, or that has QoS 2, keeps its turn, and so do the later ones. If that
-     * comes too late, the client sends them again, or {@link #hasJustLeft} applies.
+     * <p>Messages that cannot be retained now are retained in their order. If that is too late, the client sends them
+     * again, or {@link #hasJustLeft} applies.
      */
     public void retainAhead(List<Publish> waiting) {
         leftAt = node.ports().pauses().now();
+        // An earlier message of QoS 2, or the will of the last connection, may not be retained yet. It would be
+        // retained after these messages, and replace them. (LastMessagesTest#aMessageIsNotRetainedAheadOfOneOfQos2)
+        // (LastMessagesTest#aMessageIsNotRetainedAheadOfTheWillOfTheLastConnection)
         if (awaitsAnyPubRec() || isHolding() || waiting.stream().noneMatch(Publish::retain)) {
             return;
         }
         Person person = person();
         retainedAhead = new IdentityHashMap<>();
         for (Publish publish : waiting) {
+            // A message of QoS 2 needs its recorded packet id first. A refused message may close the connection, and
+            // nothing behind it takes effect then. (PacketOrderTest#aRetainedMessageBehindARefusedOneIsNotKept)
             if (publish.qos() == Qos.EXACTLY_ONCE || !wouldAccept(publish)) {
                 return;
             }
@@ -351,13 +393,21 @@ public final class PublishFlow {
     }
 
     /**
-     * Whether the client does not send a message again, and its next connection still waits for the end of this one, so
-     * that it has published nothing. After a pause of this process, the packets may be much older than they seem.
+     * Asked when the metadata refuses to retain a message because the client's next claim was faster. If true, the
+     * store retains the message without a claim. That is needed only if the client does not send the message again, and
+     * safe only while the next connection has published nothing.
+     * See {@code LastMessagesTest#aFencedMessageIsRetainedOnlyIfItIsRecentAndDoesNotComeAgain}.
      */
     private boolean hasJustLeft(Qos qos) {
         return (qos == Qos.AT_MOST_ONCE || permit.endsSession()) && isAwaited();
     }
 
+    /**
+     * Whether the messages of the client's next connection are still behind those of this connection. The next gateway
+     * waits for our last messages for {@code takeoverTimeoutMs}, and the client left less than that time ago. After a
+     * pause of this process, we may have read the client's last packets long after they were sent, so {@link #leftAt}
+     * proves nothing. See {@code LastMessagesTest#aWaitingMessageIsStoredOnlyWhileTheNextConnectionStillWaits}.
+     */
     private boolean isAwaited() {
         Long at = leftAt;
         long patience = node.settings().takeoverTimeout().toNanos();
@@ -367,16 +417,29 @@ public final class PublishFlow {
     }
 
     /**
-     * The next connection may ask for a new session, and then does not send the message again. One of QoS 1 goes on like
-     * those that the store has already, unless it would overtake one that comes again [MQTT-4.6.0-5].
+     * Whether a message of QoS 1 is stored although the connection was taken over. A client sends SUBSCRIBE, PUBLISH
+     * and DISCONNECT, and reconnects with a clean start while the PUBLISH still waits behind the SUBSCRIBE. It will
+     * never send that message again, so dropping it would lose it.
+     * See {@code PacketOrderTest#waitingMessagesOfQos1BeforeADisconnectAreStoredIfTheClientReturnsWithANewSession}.
+     *
+     * <p>But the client may also resume its session, and repeat all unacknowledged messages. So this message must not
+     * overtake an earlier message that may be unstored [MQTT-4.6.0-5]. That is a message which has failed, or which
+     * came after the takeover and was dropped.
+     * See {@code LastMessagesTest#noMessageOvertakesOneThatCameAfterTheTakeover_MQTT_4_6_0_5}.
+     *
+     * <p>Or it is a message of QoS 2 without its PUBREC.
+     * See {@code LastMessagesTest#noMessageOvertakesOneOfQos2WithoutItsPubRec_MQTT_4_6_0_5}.
      */
     private boolean outlastsTakeover(Qos qos) {
         return qos == Qos.AT_LEAST_ONCE && isAwaited() && !hasDropped && !awaitsAnyPubRec() && !permit.isWithdrawn();
     }
 
     /**
-     * The client's next gateway waits for this one only during its lease. If that is in doubt, the store first gets the
-     * latest routes, which tell of the takeover. Any thread.
+     * Whether the store must drop the messages of QoS 0 that it has not sent yet. The client's next gateway waits for
+     * them only while this gateway has its lease. If this gateway was suspended for longer, the client has published
+     * newer messages, and ours would arrive behind them. With a lease in doubt, the store first reads the latest
+     * routes, so we know of the takeover by then. Any thread.
+     * See {@code LastMessagesTest#qos0IsWithdrawnIfTheNextConnectionMayNotHaveWaited}.
      */
     private boolean isOvertaken() {
         return claim.isTakenOver()
@@ -384,11 +447,18 @@ public final class PublishFlow {
     }
 
     /**
-     * A message that is stored while this connection has its lease and its client is the first copy, which readers deliver
-     * too. Otherwise the next connection may have stored it before. Any thread.
+     * Whether subscribers may get a stored message of QoS 2 at once, before it is read from the broker. Readers deliver
+     * only the first copy of a message. If the client has repeated the message at another gateway, ours may be the
+     * second copy, and subscribers would get both. That cannot be while this connection has its client and its lease.
+     * See {@code Qos2FromMemoryTest#aMessageIsReadIfItsClientMayHaveRepeatedIt}.
+     * See {@code Qos2FromMemoryTest#aMessageIsReadIfTheLeaseMayHaveEnded}.
+     *
+     * <p>The sessions of subscribers must also be able to store that they have sent the message, or a crash would
+     * repeat it. Any thread. See {@code Qos2FromMemoryTest#aMessageIsReadIfSessionsCannotStoreThatTheyHaveSentIt}.
      */
     private boolean allowsQos2FromMemory() {
-        return node.ports().nodes().isLeaseSure() // first, because only this can become true again
+        // The lease is asked first. If it is a new lease, the loss of the old lease is visible in the next line.
+        return node.ports().nodes().isLeaseSure()
                 && !claim.hasLostLease()
                 && !permit.hasEnded()
                 && node.formats().sendsQos2FromMemory()
@@ -405,9 +475,14 @@ public final class PublishFlow {
                     ? store.store(message, origin, null, present, person())
                     : store.storeRetained(message, retained, origin, present, person());
         });
+        // A message that fails before it reaches the store must not keep other writers of its topic waiting.
         return ahead == null ? stored : stored.whenComplete((done, fault) -> ahead.abandon());
     }
 
+    /**
+     * Stores a message behind earlier messages of QoS 2 that wait for the record of their packet ids.
+     * See {@code PacketOrderTest#aMessageStaysBehindOneOfQos2ThatIsBeingRecorded}.
+     */
     private CompletionStage<Void> inOrder(Supplier<CompletionStage<Void>> storing) {
         return records == null ? storing.get() : records.add(storing);
     }
@@ -434,12 +509,14 @@ public final class PublishFlow {
 
     /**
      * Closes the connection if an MQTT 5.0 client has sent more messages of QoS 2 than the Receive Maximum in CONNACK
-     * [MQTT5-3.3.4-7]. Common client libraries ignore it, so it is as high as a session can store, and the gateway slows
-     * a burst by reading more slowly, as from clients of MQTT 3.x. Messages of QoS 1, and those that a client sends again
-     * after a reconnect, are always accepted: otherwise each of its connections would end in the same way.
+     * [MQTT5-3.3.4-7]. Common client libraries ignore it, so it is as high as a session can store, and the gateway
+     * slows a burst by reading more slowly, as from clients of MQTT 3.x. Messages of QoS 1, and those that a client
+     * sends again after a reconnect, are always accepted: otherwise each of its connections would end in the same way.
+     * See {@code FlowControl5ConformanceTest#acceptsAllMessagesOfQos2ThatAClientSendsAgain}.
      */
     private boolean rejectIfOverReceiveMaximum() {
         int most = node.settings().protocol().receiveMaximum();
+        // A client that accepts only small packets got a CONNACK without the limit.
         boolean isTold = connection.client().dialect().isMqtt5()
                 && connection.client().requested().wantsLimits();
         if (!isTold || received().countOfThisConnection() < most) {
@@ -484,6 +561,7 @@ public final class PublishFlow {
     private void storeOnce(Publish publish) {
         int packetId = publish.packetId();
         ReceivedPacketIds ids = received();
+        // Each unreleased packet id takes room in the stored session. A repeated message has its room already.
         if (writer.isStored() && !ids.isOfEarlierConnection(packetId) && ids.count() >= MAX_UNRELEASED) {
             Refusal refusal = node.permissions()
                     .reached(
@@ -502,6 +580,8 @@ public final class PublishFlow {
                 history());
         PendingAck ack = ids.pubRecs.add(packetId);
         if (writer.isStored()) {
+            // An earlier connection may still be sending this message, so that our search would miss it: see
+            // EarlierSends. (TakeoverTest#aRepetitionWaitsForASlowSendOfTheSameGateway_MQTT_4_3_3_2)
             if (!added.isNew()) {
                 records().awaitEarlier(this::awaitUnfinished);
             }
@@ -519,8 +599,15 @@ public final class PublishFlow {
     }
 
     /**
-     * Not a failure of the store: the client sends the message again, and it gets another key. So it is stored only if
-     * the client has ended its session, and its next connection has confirmed that.
+     * The connection has ended before the packet id of a message of QoS 2 was recorded. If the client resumes its
+     * session, it repeats the message, and the next connection stores it under a new key. So storing it here would make
+     * two copies.
+     *
+     * <p>If the client has ended its session, it repeats nothing, and the message would be lost. But its next claim was
+     * faster than the end, so the next connection may still report a present session. We therefore store the message
+     * only when that connection has confirmed that it knows of the end.
+     * See {@code UnrecordedMessageTest#itIsStoredIfTheNextConnectionLearnsOfTheEnd}.
+     * See {@code UnrecordedMessageTest#itIsLeftToTheClientIfTheGatewaysAreApart}.
      */
     private CompletionStage<Void> notRecorded(Throwable sessionEnded) {
         GatewayException unwanted =
@@ -544,7 +631,11 @@ public final class PublishFlow {
         received().onPubRel(packetId);
     }
 
-    /** A message without its PUBREC may not be stored, and comes again: its packet id must stay known. */
+    /**
+     * A PUBREL has waited for the PUBREC of its message, and the connection ends. The client may repeat that message.
+     * If we freed its packet id, the next connection would take it for a new message, and store it again.
+     * See {@code LastMessagesTest#aPubRelBeforeItsPubRecDoesNotFreeThePacketIdAtTheEnd_MQTT_4_3_3_2}.
+     */
     public void onPubRelAtEnd(int packetId) {
         if (!awaitsPubRec(packetId)) {
             onPubRel(packetId);
@@ -554,9 +645,11 @@ public final class PublishFlow {
     /** @param ack null at QoS 0 */
     private void storeAndAcknowledge(
             Publish publish, @Nullable PendingAck ack, Function<Message, CompletionStage<Void>> append) {
+        // The connection was taken over, or an earlier message has failed, so the connection is closing. The client
+        // sends this message again. A message of QoS 0 does not come again, so it goes on.
         if (ack != null && permit.refuses() && !outlastsTakeover(publish.qos())) {
             hasDropped = true;
-            return; // the connection is closing, and the client will send the message again
+            return;
         }
         Message message = publish.message(connection.client().id());
         int size = message.weight();
@@ -593,11 +686,14 @@ public final class PublishFlow {
     }
 
     private void notStored(Publish publish, Message message, @Nullable PendingAck ack, Throwable fault) {
+        // No failure of the store, so nothing is logged: the connection is closing, and the client repeats its messages
+        // of QoS 1 and 2. A message of QoS 0 is lost: see isOvertaken.
+        // (TakeoverTest#leavesUnsentQos2MessagesToTheOtherNode_MQTT_4_3_3_2)
         if (GatewayException.of(fault).category() == Category.UNWANTED || (ack != null && isFenced(message, fault))) {
             if (ack == null) {
                 node.meters().overtaken.increment();
             }
-            return; // the connection is closing, and the client will send other messages again
+            return;
         }
         node.meters().notStored(message, fault);
         traceFailure(message, fault);
@@ -610,7 +706,14 @@ public final class PublishFlow {
         }
     }
 
-    /** The metadata refuses the retained message of a connection that another one has replaced. */
+    /**
+     * Whether the metadata has refused to retain a message because the claim of this connection has ended.
+     * See {@code LastMessagesTest#aFencedMessageIsRetainedOnlyIfItIsRecentAndDoesNotComeAgain}.
+     *
+     * <p>The fault looks like a refusal by RocketMQ, so we must know that the connection is closing anyway. The permit
+     * cannot tell that, because the failure itself has ended it. The connection would stay open without an answer.
+     * See {@code PublishFlowTest#aRefusedRetainedMessageClosesItsConnection}.
+     */
     private boolean isFenced(Message message, Throwable fault) {
         GatewayException cause = GatewayException.of(fault);
         return (claim.isTakenOver() || claim.hasLostLease() || connection.hasEnded())
@@ -644,8 +747,13 @@ public final class PublishFlow {
     }
 
     /**
-     * Whether the store refuses the message for good, and MQTT has a reason code for that. A retained message is also
-     * refused if the client has connected elsewhere: then it must be sent again.
+     * Whether the message gets an error code, and its connection stays open: the store refuses it for good, and the
+     * client speaks MQTT 5.0.
+     * See {@code PublishFlowTest#aClientOfMqtt5GoesOnAfterAMessageThatTheStoreRefuses_MQTT5_4_3_3_9}.
+     *
+     * <p>The refusal of a retained message may only mean that the client has connected elsewhere. The client must send
+     * that message again, and an error code would make it give up.
+     * See {@code PublishFlowTest#aRefusedRetainedMessageClosesItsConnection}.
      */
     private boolean canSayRefused(Message message, Throwable fault) {
         GatewayException cause = GatewayException.of(fault);
@@ -656,7 +764,10 @@ public final class PublishFlow {
                         || (cause.category() == Category.REFUSED && !needsClaim));
     }
 
-    /** Refuses a message. The packet id of one of QoS 2 is free then [MQTT5-4.3.3-9]. */
+    /**
+     * Refuses a message. At QoS 2, the client sends no PUBREL after an error, and may use the packet id again at once
+     * [MQTT5-4.3.3-9]. So the id is freed first, or the next message would count as a repetition.
+     */
     private void refuse(Publish publish, PendingAck ack, int reasonCode, String reason) {
         if (publish.qos() == Qos.EXACTLY_ONCE) {
             received().forget(publish.packetId(), () -> ack.refused(reasonCode, reason));
@@ -665,7 +776,11 @@ public final class PublishFlow {
         }
     }
 
-    /** The client will send the message again. Later messages must not be stored before it [MQTT-4.6.0-5]. */
+    /**
+     * A message has failed, and the client will send it again. Later messages that wait in the store must not be stored
+     * before it [MQTT-4.6.0-5]. So they are withdrawn on the thread of the failure, before the event loop closes the
+     * connection. See {@code LastMessagesTest#aFailureWithdrawsTheLaterMessagesFromTheStore_MQTT_4_6_0_5}.
+     */
     private CompletionStage<Void> endPermitOnFailure(Message message, CompletionStage<Void> appended) {
 
         return appended.whenComplete((stored, fault) -> {

@@ -10,12 +10,17 @@ import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The right of one connection to store messages, and the owner of those that are unfinished at its end. It ends with the
- * connection, or when a message of its client could not be stored. The store refuses all messages of QoS 2 that it has not
- * begun to send by then: the client sends them again on its next connection, and only that one stores them. If the
- * session ends too, the store goes on, because the client sends nothing again.
- * The connection's event loop counts the messages and
- * closes the permit; the rest is safe for any thread.
+ * The right of one connection to store messages, and the count of its unfinished messages.
+ *
+ * <p>The permit ends with the connection, at a takeover, or when a message could not be stored. The store then refuses
+ * the messages of QoS 2 that it has not begun to send. The client repeats them on its next connection, and if both
+ * connections stored a message, subscribers would get it twice.
+ * See {@code TakeoverTest#leavesUnsentQos2MessagesToTheNewConnection_MQTT_4_3_3_2}.
+ *
+ * <p>If the session ends too, the client repeats nothing, so the store goes on.
+ * See {@code PacketOrderTest#waitingMessagesOfACleanSessionAreStoredIfItsClientReturnsAtOnce}.
+ *
+ * <p>The connection's event loop counts the messages and closes the permit; the rest is safe for any thread.
  */
 public final class PublishPermit {
 
@@ -77,9 +82,14 @@ public final class PublishPermit {
 
         @Override
         public @Nullable PublishHistory history() {
+            // A repeated message may be the second copy, which subscribers must not get from memory.
             return mayBeStored ? null : history;
         }
 
+        /**
+         * The store calls this before each send. The first permission counts the attempt as begun, under the lock that
+         * {@link #end} takes: so after the end, {@link #isSettled} knows each send that may still reach a broker.
+         */
         @Override
         public boolean getAsBoolean() {
             synchronized (PublishPermit.this) {
@@ -141,6 +151,7 @@ public final class PublishPermit {
         return hasLeftSession;
     }
 
+    /** Ends the permit, and refuses further sends even if the session ends. */
     public void withdraw() {
         isWithdrawn = true;
         end();
@@ -162,6 +173,8 @@ public final class PublishPermit {
 
     /** The connection has ended. To be called once. */
     public void close() {
+        // Unless the client has left a session that ends, it takes the closed connection for a failure, and may repeat
+        // its unacknowledged messages. (TakeoverTest#storesNoQos2MessagesAfterTheLossOfTheLease)
         if (!hasLeftSession) {
             withdraw();
         }
@@ -179,6 +192,7 @@ public final class PublishPermit {
         return isWithdrawn;
     }
 
+    /** Whether the store must not send a further message of QoS 2. */
     public boolean refuses() {
         return isWithdrawn || (ended && !endsSession);
     }

@@ -61,7 +61,11 @@ final class ReceivedPacketIds {
     /** Answers that wait until a packet id is recorded as free. */
     private int forgetting;
 
-    /** After a crash it counts as a message that may be stored, so a message with this packet id is searched for. */
+    /**
+     * A packet id that is recorded before its message has come. After a crash, the next gateway cannot tell whether the
+     * message came, so it searches for a message with this packet id.
+     * See {@code ReservedPacketIdTest#aMessageIsStoredOnceThroughACrash_MQTT_4_3_3_2}.
+     */
     private record Reservation(int packetId, String key, CompletionStage<Void> recorded) {}
 
     /**
@@ -112,6 +116,7 @@ final class ReceivedPacketIds {
         int packetId = publish.packetId();
         unreleased.set(packetId);
         String earlierKey = earlierUnreleased.remove(packetId);
+        // The client repeats a message of an earlier connection. With the same key, the store finds the first copy.
         if (earlierKey != null && !isAnotherMessage(earlierKey, publish)) {
             return new Received(completeKey(earlierKey, publish), false, null);
         }
@@ -119,6 +124,7 @@ final class ReceivedPacketIds {
         if (reserved != null) {
             return new Received(completeKey(reserved.key, publish), true, reserved.recorded);
         }
+        // No later connection resumes a clean session, so its packet ids need no record.
         if (!writer.isStored()) {
             return new Received(newKey(), true, null);
         }
@@ -128,8 +134,11 @@ final class ReceivedPacketIds {
 
     /**
      * A device loses its power between PUBREC and PUBREL, and counts its packet ids from the start again. Its next
-     * message then has the open id. As a repeat, it would be acknowledged and dropped. Some clients never set DUP, so the
-     * content must differ too. Keys of earlier releases may have no checksum.
+     * message then has the unreleased id. If we took it for a repetition, it would be acknowledged and dropped.
+     * See {@code ReservedPacketIdTest#afterARebootAnotherMessageWithAnOpenPacketIdIsNew}.
+     *
+     * <p>Some clients never set DUP, so the content must differ too. Keys of earlier releases, and reserved keys, have
+     * no checksum to compare. See {@code ReservedPacketIdTest#aMessageWithDupOrTheSameContentIsARepeat_MQTT_4_3_3_2}.
      */
     private static boolean isAnotherMessage(String earlierKey, Publish publish) {
         Matcher parts = KEY_WITH_CHECKSUM.matcher(earlierKey);
@@ -141,8 +150,10 @@ final class ReceivedPacketIds {
     }
 
     /**
-     * Adds a checksum of the message to a reserved key. An old image of a member's disk can have a reservation that
-     * another message has used since, and DUP does not tell them apart: some clients never set it.
+     * Adds a checksum of the message to a reserved key. Metadata from an old image of a disk can have a reservation
+     * that another message has used since. With the bare key, the search would find that message, and the new message
+     * would be dropped. DUP cannot tell them apart, because some clients never set it.
+     * See {@code ReservedPacketIdTest#aReservationInAnOldImageOfTheMetadataHidesNoNewMessage}.
      */
     private String completeKey(String key, Publish publish) {
         if (!ReservedKeys.isReserved(key)) {
@@ -181,8 +192,13 @@ final class ReceivedPacketIds {
         return null;
     }
 
-    /** None is made while packet ids of earlier connections are left: the expected one may be among them. */
+    /** Records the packet id that the next message will probably have, with the write of a PUBREL. */
     private void reserve() {
+        // The record would replace the key of an unreleased message with that packet id, and a repetition of that
+        // message would then be stored again. So the id must be free, also of earlier connections.
+        // (ReservedPacketIdTest#aReservationDoesNotReplaceTheKeyOfAnUnreleasedMessage_MQTT_4_3_3_2)
+        // A gateway of an earlier release does not complete a reserved key.
+        // (ReservedPacketIdTest#nothingIsReservedWhileAGatewayOfAnEarlierReleaseMayTakeOver)
         if (writer.isStored()
                 && reservation == null
                 && expectedPacketId != 0
@@ -194,7 +210,12 @@ final class ReceivedPacketIds {
         }
     }
 
-    /** A client repeats its messages before it sends new ones [MQTT-4.6.0-1], so these reservations were not used. */
+    /**
+     * A crash has left reservations in the session. A client repeats its old messages before it sends new messages
+     * [MQTT-4.6.0-1], so when it releases a new message, these reservations were never used. If they stayed, no further
+     * packet id would be reserved.
+     * See {@code ReservedPacketIdTest#aReservationThatACrashHasLeftEndsWhenANewMessageIsReleased}.
+     */
     private void forgetEarlierReservations() {
         earlierUnreleased.forEach((packetId, key) -> {
             if (ReservedKeys.isReserved(key)) {
@@ -213,6 +234,7 @@ final class ReceivedPacketIds {
 
     /** Frees the packet id [MQTT-4.3.3-2]. An unknown id is answered too, because the first PUBCOMP may be lost. */
     void onPubRel(int packetId) {
+        // Only after this connection has had a new message. Until then, the client may still be repeating old messages.
         if (lastPacketId != -1 && unreleased.get(packetId)) {
             forgetEarlierReservations();
         }
@@ -234,7 +256,10 @@ final class ReceivedPacketIds {
         unreleased.clear(packetId);
         if (isKnown) {
             writer.add(new SessionChange.Forgotten(packetId));
-        } else if (forgetting == 0) { // otherwise it may be a repeated PUBREL, whose answer must wait too
+        } else if (forgetting == 0) {
+            // An unknown id is answered at once only if no write is under way. Otherwise this may be a repeated PUBREL,
+            // and its PUBCOMP would free the id before the metadata does.
+            // (MetadataOutageTest#aRepeatedPubRelIsNotAnsweredBeforeTheFirstIsStored)
             onForgotten.run();
             return;
         }

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the messages of one connection in order while one of QoS 2 waits until the session has recorded its packet id.
- * Otherwise a later message of QoS 0 or 1 would be stored first, and the older one would stay retained. {@link
- * PendingRequests} limits the messages. Event loop only; ends with the session.
+ * Otherwise a later message of QoS 0 or 1 would be stored first, and the older one would stay retained.
+ * {@link PendingRequests} limits the messages. Event loop only; ends with the session.
+ * See {@code PacketOrderTest#aMessageStaysBehindOneOfQos2ThatIsBeingRecorded}.
  */
 final class RecordQueue {
 
@@ -80,7 +81,15 @@ final class RecordQueue {
         return stored;
     }
 
-    /** The wait for the sends of an earlier connection is one for a broker, which later messages share. */
+    /**
+     * Messages of QoS 0 and 1 must go on while the metadata is away. So after the time-out, they pass a message of QoS
+     * 2 that waits for its record or for the lease.
+     * See {@code PacketOrderTest#aMessagePassesOneOfQos2IfTheMetadataDoesNotAnswer}.
+     *
+     * <p>A recorded message with a sure lease waits only for the sends of an earlier connection, that is for a broker.
+     * Later messages need the broker too, so they stay behind it.
+     * See {@code TakeoverTest#aLowerQosPassesAWaitingRepetitionOnlyWithoutMetadata}.
+     */
     private void releaseWithoutMetadata(Entry entry) {
         entry.timeout = connection.schedule(
                 () -> {
@@ -96,12 +105,18 @@ final class RecordQueue {
     private CompletionStage<Void> whenOnlyWriter() {
         CompletableFuture<Void> allowed = new CompletableFuture<>();
         held.add(allowed);
+        // With earlier entries, a wake-up is planned already.
         if (held.size() == 1) {
             checkHeld();
         }
         return allowed;
     }
 
+    /**
+     * Returns whether no other connection can be storing the same messages; otherwise {@link #wake} runs later. Without
+     * a sure lease, the client may have repeated them at another gateway, which has not waited for this one.
+     * See {@code TakeoverTest#storesQos2MessagesOfAStoredSessionOnlyWithASureLease_MQTT_4_3_3_2}.
+     */
     private boolean awaitOnlyWriter() {
         return (earlierSent == null || earlierSent.isDone()) && awaitSureLease();
     }

@@ -69,7 +69,12 @@ public record SubscribeSteps(SubscriptionContext context, Subscriptions subscrip
                 store(subscription, StartPoint.EARLIEST, () -> grantAgain(subscription, requests)));
     }
 
-    /** A subscription can be stored before all nodes know it, so a repeated SUBSCRIBE may get its first SUBACK. */
+    /**
+     * Answers a SUBSCRIBE for a subscription that exists. A SUBACK promises that later messages are delivered, and a
+     * resumed subscription may not have the route of this gateway yet. The client may never have got a SUBACK for it,
+     * because a subscription is stored before all gateways know it. So the answer waits for the route.
+     * See {@code PacketOrderTest#aRepeatedSubscribeOfAResumedSessionWaitsForItsRoute}.
+     */
     private void grantAgain(SubscriptionState subscription, List<Request> requests) {
         if (subscription.delivery == null || subscription.routed || subscription.ended) {
             requests.forEach(
@@ -77,12 +82,16 @@ public record SubscribeSteps(SubscriptionContext context, Subscriptions subscrip
             return;
         }
         subscription.waiting.addAll(requests);
+        // Otherwise finish() is adding the route, and answers all waiting requests.
         if (!subscription.startsBeforeRoute) {
             grantWithRoute(subscription);
         }
     }
 
-    /** Does not wait for {@link SubscriptionResume}, which can reach this filter late in a large session. */
+    /**
+     * Adds the route only to learn when it exists, and removes that use of it again. {@link SubscriptionResume} adds
+     * the lasting route, but may reach this filter late in a large session.
+     */
     private void grantWithRoute(SubscriptionState resumed) {
         resumed.step = NO_ROUTE;
         call(
@@ -104,6 +113,8 @@ public record SubscribeSteps(SubscriptionContext context, Subscriptions subscrip
         SubscribeChecks.Verdict verdict =
                 context.checks().check(context.client(), wanted, request.packet.order, request.packet.offset);
         if (!verdict.isAllowed()) {
+            // The client takes the refusal as the end of its subscription, so that must not go on delivering. A refused
+            // request that the client has not sent, such as that of an operator, changes nothing.
             if (existing != null && request.packet.onAnswer == null) {
                 subscriptions.withdraw(existing); // the request was to replace it [MQTT-3.8.4-3]
             }
@@ -152,6 +163,8 @@ public record SubscribeSteps(SubscriptionContext context, Subscriptions subscrip
                 () -> context.quotas().reserve(kind, thing, context.client().id()),
                 reserved -> {
                     subscription.awaitedQuota = null;
+                    // The subscription or its session has ended meanwhile. Its requests are still finished, here and in
+                    // the later steps, because later packets wait for them.
                     if (subscription.ended) {
                         subscriptions.decideAll(subscription, SUCCESS);
                     } else {
@@ -161,7 +174,11 @@ public record SubscribeSteps(SubscriptionContext context, Subscriptions subscrip
                 fault -> failed(subscription, fault, () -> reserve(subscription, start)));
     }
 
-    /** The queue of a filter with a route gets messages meanwhile, which other nodes would not announce to this one. */
+    /**
+     * Whether the start point may be taken before the route of this gateway exists. Without any route for the filter,
+     * its queue gets no messages in between. If another gateway has the filter, the queue does get messages, and no
+     * gateway would announce them to this one. See {@code StoredFirstTest#addsTheRouteFirstIfAnotherNodeHasTheFilter}.
+     */
     private boolean canStartBeforeRoute(TopicFilter filter) {
         return !filter.isShared()
                 && !context.routes().mayHave(filter)
@@ -241,6 +258,8 @@ public record SubscribeSteps(SubscriptionContext context, Subscriptions subscrip
                 context.node().groups().open(name, context.forGroups().get());
         context.events().joinsGroup(subscription.filter);
         SharedSubscription joining = context.delivery().share(group, subscription.wanted);
+        // A message must not precede the SUBACK. A resumed subscription has no SUBACK to wait for.
+        // (SubscribeFlowTest#sendsNoMessageOfANewSubscriptionBeforeItsSuback)
         if (!subscription.waiting.isEmpty()) {
             joining.awaitConfirmation();
         }
@@ -252,6 +271,8 @@ public record SubscribeSteps(SubscriptionContext context, Subscriptions subscrip
                                     QuotaKind.GROUPS,
                                     name.session().value(),
                                     context.client().id());
+                    // The client has left while it was joining, and would never read the messages that the group gives
+                    // it. (PacketOrderTest#aWorkerGetsNoJobsWhileItsDisconnectWaits)
                     if (subscription.ended || context.connection().hasInputEnded()) {
                         joining.stop();
                     }
@@ -296,11 +317,15 @@ public record SubscribeSteps(SubscriptionContext context, Subscriptions subscrip
     }
 
     private void deliver(SubscriptionState subscription, StartPoint point) {
+        // The new queue must start behind all messages that the client has got, or it would deliver an older message
+        // after them, or the same again. The log position of an offered message is not known yet.
         if (context.delivery().awaitsPlaces()) {
             context.delivery().afterPlaces(none -> deliver(subscription, point));
             return;
         }
         StartPoint from = context.delivery().behindSent(point);
+        // The session may have ended while the broker was asked. Nothing would close a delivery that begins now.
+        // (SubscribeFlowTest#removesPendingRoutesAtTheEndOfTheSession)
         if (!subscription.ended) {
             subscription.failure = null;
             try {
@@ -318,7 +343,10 @@ public record SubscribeSteps(SubscriptionContext context, Subscriptions subscrip
         store(subscription, from, () -> finish(subscription));
     }
 
-    /** Grants a subscription, after the steps that a start point before the route has left. */
+    /**
+     * Grants a stored subscription. If it has started before its route, two steps are left: the route of this gateway,
+     * and the wait until the messages of backend services enter its queue too.
+     */
     private void finish(SubscriptionState subscription) {
         Consumer<Throwable> onFailure = fault -> failed(subscription, fault, () -> finish(subscription));
         if (!subscription.startsBeforeRoute
@@ -345,6 +373,8 @@ public record SubscribeSteps(SubscriptionContext context, Subscriptions subscrip
 
     /** Stores a subscription before it is granted [MQTT-3.1.2-4]. */
     private void store(SubscriptionState subscription, StartPoint from, Runnable then) {
+        // Most clients repeat their subscriptions after each CONNECT, which must not cost a write.
+        // (SubscribeFlowTest#writesARepeatedSubscriptionOnlyIfItChanged)
         if (!context.writer().isStored() || subscription.ended || subscription.isStored()) {
             then.run();
             return;
@@ -374,6 +404,8 @@ public record SubscribeSteps(SubscriptionContext context, Subscriptions subscrip
         Future<?> unused = context.connection()
                 .schedule(
                         () -> {
+                            // Nothing else stops the repetitions.
+                            // (SubscribeFlowTest#doesNotRepeatAFailedStepAfterTheEndOfTheSession)
                             if (!subscription.ended) {
                                 step.run();
                             }
@@ -383,6 +415,8 @@ public record SubscribeSteps(SubscriptionContext context, Subscriptions subscrip
 
     private void refuse(SubscriptionState subscription, String cause) {
         context.meters().notSubscribed(context.client().id(), subscription.filter, cause);
+        // A subscription that has started before its route is stored already, and would return with the next
+        // connection. (StoredFirstTest#removesAStoredSubscriptionThatIsRefused)
         if (subscription.isDelivering()) {
             subscriptions.withdraw(subscription);
             return;

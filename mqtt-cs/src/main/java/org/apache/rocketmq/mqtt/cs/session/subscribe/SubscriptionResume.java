@@ -27,7 +27,11 @@ import org.apache.rocketmq.mqtt.cs.group.OrderBy;
 import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
 import org.jspecify.annotations.Nullable;
 
-/** Continues the subscriptions of a stored session, and adds their routes. Event loop only. */
+/**
+ * Continues the subscriptions of a stored session, and adds their routes. A session calls {@link #announce} while it
+ * waits for the brokers, {@link #prepare} before its CONNACK, and {@link #resume} after it. A connection that has moved
+ * here calls only {@link #resume}. Event loop only.
+ */
 public final class SubscriptionResume {
 
     private static final Duration ROUTE_RETRY = Duration.ofSeconds(1);
@@ -45,7 +49,11 @@ public final class SubscriptionResume {
         this.steps = steps;
     }
 
-    /** Tells the store which queues the session is about to read, as far as it wants to know. */
+    /**
+     * Tells the store which queues the session is about to read, so that it can ask for their ends before the CONNACK.
+     * This only saves time, and stops when the store prepares no further queues. Groups and replays have no light queue
+     * of this session.
+     */
     public void announce(SessionState state) {
         if (state.subscriptions().size() > Slices.SIZE) {
             return; // its queues are resumed one after another
@@ -65,7 +73,10 @@ public final class SubscriptionResume {
         }
     }
 
-    /** Does most of the work of {@link #resume} for a large session beforehand, in slices. Nothing is delivered yet. */
+    /**
+     * Thousands of subscriptions would block the event loop. So a large session does most of the work of
+     * {@link #resume} here, in slices, and the connection can end between two slices. Nothing is delivered yet.
+     */
     public void prepare(SessionState state, StartPoint now, Absence absence, Runnable then) {
         beginGradualIfLarge(state);
         if (gradual == null) {
@@ -77,6 +88,9 @@ public final class SubscriptionResume {
                 state.subscriptions().entrySet().iterator(),
                 each -> {
                     TopicFilter filter = each.getKey();
+                    // Groups and replays would deliver at once, before the CONNACK, so they are left to resume(). So is
+                    // a forbidden subscription, which resume() ends.
+                    // (SubscriptionResumeTest#aLargeSessionDoesNotResumeAForbiddenSubscription)
                     if (!context.connection().hasEnded()
                             && !filter.isShared()
                             && !ReplayFilter.isOne(filter.value())
@@ -112,6 +126,8 @@ public final class SubscriptionResume {
                     .filter(each -> subscriptions.find(each.getKey()) == null)
                     .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
         }
+        // The rules or the login may have changed while the client was away.
+        // (PermissionTest#doesNotResumeAForbiddenSubscription)
         Set<TopicFilter> forbidden = context.checks().findForbidden(context.client(), left);
         forbidden.forEach(subscriptions::storeEnd);
         for (TopicFilter filter : left.keySet()) {
@@ -154,6 +170,8 @@ public final class SubscriptionResume {
         subscription.delivery.grant(subscription.wanted);
         subscriptions.restrict(subscription);
         context.meters().active.up();
+        // Until the route of this gateway exists, other gateways do not announce the messages of this queue. A later
+        // message of another queue could overtake them, so the delivery asks the broker meanwhile.
         subscription.routed = routed.remove(filter);
         if (!subscription.routed) {
             subscription.delivery.awaitRoute();
@@ -163,7 +181,11 @@ public final class SubscriptionResume {
         }
     }
 
-    /** Without the route, other nodes do not notify this one of new messages. */
+    /**
+     * Without the route, other gateways do not notify this gateway of new messages. The client has its CONNACK and
+     * cannot be told of a failure, so the request is repeated until the subscription ends.
+     * See {@code SubscriptionResumeTest#aMissingRouteIsRequestedAgainWhileTheSessionRuns}.
+     */
     private void addMissingRoute(SubscriptionState subscription) {
         if (!subscription.ended && !subscription.routed) {
             context.connection()

@@ -100,14 +100,17 @@ final class LastMessagesTest {
     }
 
     @Test
-    void noMessageOvertakesOneOfQos2ThatIsNotRecorded_MQTT_4_6_0_5() {
+    void noMessageOvertakesOneOfQos2WithoutItsPubRec_MQTT_4_6_0_5() {
         TestClient device = device(PERSISTENT);
-        fakes.writes.shut();
+        fakes.appends.shut();
         device.send(publish("a", "first", 2, 1), subscribe(2, "b", 1), publish("a", "second", 1, 3), disconnect());
 
         device(CLEAN);
-        openAll();
 
+        assertThat(fakes.appends.size())
+                .as("only the first has reached the store")
+                .isOne();
+        openAll();
         assertThat(stored()).isEmpty();
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -76,5 +77,6 @@ final class SubscriptionResumeTest {
         gateway.store("a/1", "allowed", 1);
 
         assertThat(device.payloads()).containsExactly("allowed");
+        assertThat(fakes.metadata.state(new ClientId("device")).subscriptions()).hasSize(Slices.SIZE);
     }
 }
