@@ -135,6 +135,11 @@ public final class FakePorts {
     /** How far the wall clock of the gateway is ahead, which makes all stored messages older. */
     public volatile long laterMillis;
 
+    public boolean keepsLateEnds;
+
+    /** The changes of the latest release. */
+    public volatile List<SessionChange> released = List.of();
+
     public boolean canPark = true;
 
     public boolean isAnnouncing;
@@ -247,6 +252,11 @@ public final class FakePorts {
         }
 
         @Override
+        public boolean keepsLateEnds() {
+            return keepsLateEnds;
+        }
+
+        @Override
         public boolean delaysWills() {
             return true;
         }
@@ -301,6 +311,7 @@ public final class FakePorts {
 
         @Override
         public CompletionStage<Void> release(Claim claim, List<SessionChange> last) {
+            released = last;
             return releases.pass(() -> metadata.release(claim, last));
         }
 

@@ -653,12 +653,12 @@ public final class SessionOwnership {
                     || !node.ports().nodes().isLeaseSure();
             // And if the next connection is at another gateway, that gateway may be unable to reach this one. The
             // metadata keeps the changes of a fenced claim for a while, where Takeovers.findLateEnd finds them.
-            // (HandoverTest#gatewaysThatAreApartPassTheProgressOnThroughTheMetadata)
+            // (TakeoverTest#aReplacedConnectionLeavesItsEndInTheMetadataForAnotherNode)
             boolean passesOn =
                     isStored && sessions.keepsLateEnds() && node.registry().find(client) == null;
             List<SessionChange> passed = new ArrayList<>(progress);
             // The end of the session must take the same way.
-            // (HandoverTest#aDisconnectEndsTheSessionIfTheNextGatewayCannotAskForIt)
+            // (TakeoverTest#aReplacedConnectionLeavesItsEndInTheMetadataForAnotherNode)
             if (endsSession && passesOn) {
                 passed.add(LastChanges.SESSION_ENDS);
             }
@@ -722,7 +722,7 @@ public final class SessionOwnership {
                 drainedWill == null ? CompletableFuture.completedStage(null) : drainedWill.stored;
         // If the lease has ended, the metadata refuses an end with changes. untilDone then repeats it without them, and
         // a release stores them afterwards. The release must not come first, because it would discard the will of a
-        // live claim. (HandoverTest#aConnectionWithAWillStoresItsProgressAfterTheEndOfTheLease)
+        // live claim. (TakeoverTest#aReleaseStoresTheChangesIfTheEndWithAWillIsRefused)
         return untilDone(
                         last,
                         some -> delayed.thenCompose(done -> sessions.end(held, some))

@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -842,5 +843,47 @@ final class TakeoverTest {
         here.pass(PATIENCE);
 
         assertThat(young.received()).containsExactly("CONNACK 0 present", "PUBREC 1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false, 1", "false, true, 1", "true, false, 0"})
+    void aReplacedConnectionLeavesItsEndInTheMetadataForAnotherNode(
+            boolean isNextHere, boolean endsSession, int releases) {
+        fakes.keepsLateEnds = true;
+        TestClient client = here.open();
+        client.send(Bytes5.resume("c", Bytes5.sessionExpiry(60)));
+        fakes.writes.shut();
+        fakes.releases.shut();
+        if (endsSession) {
+            client.send(Bytes5.publish("a", "m", 2, 1), Bytes5.disconnect(0, Bytes5.sessionExpiry(0)));
+        }
+
+        if (isNextHere) {
+            here.open().send(connect("c"));
+        } else {
+            takeOver(1_000);
+        }
+
+        assertThat(fakes.releases.size()).isEqualTo(releases);
+        assertThat(fakes.released.contains(LastChanges.SESSION_ENDS)).isEqualTo(endsSession);
+        fakes.writes.open();
+        fakes.releases.open();
+        here.pass(PATIENCE);
+    }
+
+    @Test
+    void aReleaseStoresTheChangesIfTheEndWithAWillIsRefused() {
+        TestClient client = here.connect(connect("MQTT", 4, 0x04, 0, text("c"), text("status"), text("will")));
+        client.subscribe("a", 1);
+        here.store("a", "m", 1);
+        fakes.releases.shut();
+        client.drop();
+
+        fakes.releases.refuse(0);
+        fakes.releases.open();
+        here.run();
+
+        assertThat(fakes.metadata.state(C).inflight()).hasSize(1);
+        assertThat(stored()).containsExactly("m", "will");
     }
 }
