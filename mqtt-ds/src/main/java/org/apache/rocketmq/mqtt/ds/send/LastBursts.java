@@ -50,6 +50,7 @@ final class LastBursts {
     private final Cluster cluster;
     private final Broker broker;
     private final long end;
+    private final long generations;
     private final long longestBurstMillis;
     private final Set<String> livingWriters;
     private final List<Part> found = new ArrayList<>();
@@ -60,11 +61,21 @@ final class LastBursts {
     record Part(
             String burst, String uniqueKey, TopicName topic, Qos qos, Reference.Target target, long storedAtMillis) {}
 
-    /** @param end the log position at which the next generation begins */
-    LastBursts(Cluster cluster, Broker broker, long end, Duration longestBurst, Set<String> livingWriters) {
+    /**
+     * @param end the log position at which the next generation begins
+     * @param generations how many log generations have begun since the last search was finished
+     */
+    LastBursts(
+            Cluster cluster,
+            Broker broker,
+            long end,
+            long generations,
+            Duration longestBurst,
+            Set<String> livingWriters) {
         this.cluster = cluster;
         this.broker = broker;
         this.end = end;
+        this.generations = generations;
         this.longestBurstMillis = longestBurst.toMillis();
         this.livingWriters = livingWriters;
     }
@@ -150,9 +161,18 @@ final class LastBursts {
                 });
     }
 
-    /** After a mere restart, a burst without a reference was not acknowledged, and its publishers send it again. */
+    /**
+     * Whether another server may have been the master since the message was stored. After a mere restart, a burst
+     * without a reference was not acknowledged. Its publishers send it again, so a reference would repeat it.
+     *
+     * <p>The master's address tells a restart from a failover only for one generation. Master A stores a burst and its
+     * reference, slave B takes over without the reference, and A takes over again with the log of B. The address is
+     * the same, but the reference is lost. See
+     * {@code BrokerFailuresTest#aBurstArrivesIfItsGatewayEndsAndItsFormerMasterReturnsWithoutItsReference}.
+     */
     private boolean isOfFormerMaster(MessageExt stored) {
         return broker.hasController()
+                || generations > 1
                 || !stored.getStoreHost().equals(cluster.calls().resolvedMaster(broker));
     }
 

@@ -40,7 +40,7 @@ public final class OrphanedBursts implements Duties.Duty {
     private final StoredReferences references;
     private final LmqMessageStore.Directories directories;
     private final Bookmarks bookmarks;
-    private volatile @Nullable Run run;
+    private volatile @Nullable Rounds rounds;
 
     /** A finished search, which has left out the bursts of some gateways. */
     private record Search(long generation, Set<String> livingWriters, long sinceNanos) {}
@@ -58,25 +58,25 @@ public final class OrphanedBursts implements Duties.Duty {
 
     @Override
     public void begin(BooleanSupplier sure) {
-        Run begun = new Run();
-        run = begun;
+        Rounds begun = new Rounds();
+        rounds = begun;
         begun.round();
     }
 
     /** Two holders do no harm: readers skip a second reference. */
     @Override
     public CompletionStage<Void> end() {
-        run = null;
+        rounds = null;
         return CompletableFuture.completedStage(null);
     }
 
-    /** One step runs at a time and owns the state. */
-    private final class Run {
+    /** Checks all brokers each second, until the duty ends. One step runs at a time and owns the state. */
+    private final class Rounds {
         private final Map<String, Long> restored = new HashMap<>();
         private final Map<Broker, Search> searches = new HashMap<>();
 
         void round() {
-            if (run != this) {
+            if (rounds != this) {
                 return;
             }
             List<Broker> brokers = senders.formats().restoresBursts()
@@ -108,8 +108,8 @@ public final class OrphanedBursts implements Duties.Duty {
                         .thenAccept(restored::putAll);
             }
             // A SYNC_MASTER is not enough. When its slave is late, it still stores the reference and says so, and the
-            // gateway acknowledges the burst. A failover to that slave then loses the reference. See
-            // BrokerFailuresTest.aBurstArrivesIfASynchronousSlaveLacksItsReferenceAndItsGatewayEnds.
+            // gateway acknowledges the burst. A failover to that slave then loses the reference
+            // (BrokerFailuresTest#aBurstArrivesIfASynchronousSlaveLacksItsReferenceAndItsGatewayEnds).
             boolean acknowledgesAtSlave = senders.settings().awaitSlave() || broker.showsOnlyCopiedMessages();
             Set<String> living = BurstIds.livingWriters(directories.nodes());
             Search last = searches.get(broker);
@@ -118,7 +118,7 @@ public final class OrphanedBursts implements Duties.Duty {
             if (!acknowledgesAtSlave
                     && (last == null || last.generation != generation || !living.containsAll(last.livingWriters))) {
                 return Stages.inTurn(
-                                broker.startsOfGenerationsAfter(done), start -> restoreBefore(start, broker, living))
+                                broker.startsOfGenerationsAfter(done), start -> restoreBefore(start, broker, generation - done, living))
                         .thenRun(() -> searches.put(broker, new Search(generation, living, since)));
             }
             return acknowledgesAtSlave || now - since > PATIENCE_NANOS
@@ -127,9 +127,9 @@ public final class OrphanedBursts implements Duties.Duty {
         }
     }
 
-    private CompletionStage<Void> restoreBefore(long position, Broker broker, Set<String> living) {
+    private CompletionStage<Void> restoreBefore(long position, Broker broker, long generations, Set<String> living) {
         LastBursts last = new LastBursts(
-                senders.cluster(), broker, position, senders.settings().storeTimeout(), living);
+                senders.cluster(), broker, position, generations, senders.settings().storeTimeout(), living);
         return last.find(directories.parents(), senders.settings()::dispatchTopicFor)
                 .thenCompose(bursts -> Stages.inTurn(
                         bursts.values(),

@@ -313,6 +313,21 @@ final class BrokerFailuresTest {
         assertOnlyEntriesAreLost(Duration.ofSeconds(7), Replication.SYNC_SLAVE, Duration.ofSeconds(6));
     }
 
+    /** The first master is back before the lease of the gateway ends, with the shorter log of its slave. */
+    @Test
+    void aBurstArrivesIfItsGatewayEndsAndItsFormerMasterReturnsWithoutItsReference() {
+        at(6_500, new Action.Leave(READER, Connection.End.DISCONNECTED, 30_000, 1));
+        at(
+                7_000,
+                new Action.Publish(
+                        WRITER, new Content(List.of("a/x/0", "a/x/1", "a/x/0", "a/x/1"), 1, Content.Option.NONE, 0)));
+        crash(9_500, 0);
+        fault(9_500, BrokerFault.FAILOVER, 1_000);
+        fault(14_500, BrokerFault.FAILOVER, 20);
+
+        assertOnlyEntriesAreLost(Duration.ofSeconds(7));
+    }
+
     @Test
     void aCommandArrivesIfItsCopyIsLostWithAllGateways() {
         at(6_500, new Action.Leave(READER, Connection.End.DISCONNECTED, 20_000, 1));
