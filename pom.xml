@@ -153,6 +153,12 @@
       </dependency>
       <dependency>
         <groupId>${project.groupId}</groupId>
+        <artifactId>mqtt-embedded</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>${project.groupId}</groupId>
         <artifactId>mqtt-cs</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>

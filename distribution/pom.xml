@@ -142,6 +142,12 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>mqtt-embedded</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <!-- Only so that its files are there before: tests load it as a plug-in. -->
           <groupId>${project.groupId}</groupId>
           <artifactId>mqtt-example-store</artifactId>

@@ -65,6 +65,12 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>mqtt-embedded</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>io.cloudevents</groupId>
           <artifactId>cloudevents-http-basic</artifactId>
           <version>${cloudevents.version}</version>

@@ -104,6 +104,26 @@
       <build>
         <plugins>
           <plugin>
+            <!-- The classes that start RocketMQ for the tests of other modules -->
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>test-jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- As resources, these files would also decide about the logs of those tests. -->
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <additionalClasspathElements>
+                <element>${project.basedir}/src/test/logging</element>
+              </additionalClasspathElements>
+            </configuration>
+          </plugin>
+          <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>license-maven-plugin</artifactId>
           </plugin>

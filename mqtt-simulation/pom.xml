@@ -76,6 +76,12 @@
           <artifactId>mqtt-embedded</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>mqtt-embedded</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
     <profile>
