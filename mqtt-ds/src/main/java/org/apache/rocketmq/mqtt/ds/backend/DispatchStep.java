@@ -88,7 +88,8 @@ record DispatchStep(List<Dispatch> messages, Form form) {
 
     /**
      * A step ends with the {@linkplain Dispatch#block block} of its first message. So if the message at the end of a full
-     * step is late in its block, the next step rather begins with an earlier one of another queue.
+     * step is late in its block, the next step rather begins with an earlier message of another queue.
+     * See {@code QueueDispatcherTest#aBacklogInFourUnevenQueuesFillsItsReferences}.
      */
     private static int bestStartNear(int end, List<Dispatch> messages) {
         for (int start = end; start < messages.size() && start > end - MOST_LEFT_TO_NEXT; start--) {
@@ -102,7 +103,8 @@ record DispatchStep(List<Dispatch> messages, Form form) {
     /**
      * The brokers of the messages, without the unknown ones. Other threads change them when a broker joins, fails or
      * returns. If that happened between two messages of one device, these would be in two lists, and the second could be
-     * stored first. So the answers count only when they come twice.
+     * stored first. So the answers count only when they come twice. See
+     * {@code QueueDispatcherTest#aTopicWhoseBrokerChangesDuringThePlanIsNotAddedAtBothAtOnce_MQTT_4_6_0_5}.
      */
     private static List<Broker> stableHomes(List<Dispatch> messages, ReferenceStore references) {
         Supplier<List<Broker>> ask = () -> messages.stream()
@@ -122,7 +124,12 @@ record DispatchStep(List<Dispatch> messages, Form form) {
                 .toList();
     }
 
-    /** The form in which a message can share a step. */
+    /**
+     * The form in which a message can share a step. A reference shows subscribers the stored message itself. So it
+     * cannot name a message at another broker, or a part of a batch
+     * ({@code QueueDispatcherTest#copiesMessagesThatAReferenceCannotName}), or a message that has got a revision or an
+     * expiry ({@code QueueDispatcherTest#copiesRetainedMessagesBecauseOnlyACopyHasTheirRevision}).
+     */
     private static Form formOf(Dispatch message, Broker home, Broker broker, ReferenceStore references) {
         if (message.again() || !ReferenceStore.canName(message.queues())) {
             return Form.COPY;
@@ -148,6 +155,16 @@ record DispatchStep(List<Dispatch> messages, Form form) {
             add(first);
         }
 
+        /**
+         * Whether one entry can also add the next message. After a crash, the next reader must find the entry by the
+         * key of its first message, before it adds any of the other messages.
+         *
+         * <p>That reader searches only the latest block of each queue, so the entry ends with the block of its first
+         * message. See {@code QueueDispatcherTest#endsAReferenceWithTheBlockOfItsFirstMessage}. A handler that goes on
+         * alone searches only its own keys. See {@code QueueDispatcherTest#directAndSubscribedMessagesHaveOneOrder}. A
+         * gateway of an earlier release reads each consume queue by itself. See
+         * {@code QueueDispatcherTest#refersOnlyWithinAQueueWhileAGatewayOfAnEarlierReleaseMayTakeOver}.
+         */
         boolean hasRoomFor(Dispatch next, Broker broker, ReferenceStore references) {
             Dispatch first = all.get(0);
             // Without log offsets, the next reader may merge the consume queues differently.

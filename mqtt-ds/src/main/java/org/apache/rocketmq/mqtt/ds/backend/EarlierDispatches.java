@@ -57,7 +57,11 @@ final class EarlierDispatches {
         this.references = references;
     }
 
-    /** These messages are done. */
+    /**
+     * These messages are done. A key that was not searched for is forgotten only when its consume queue has reached the
+     * next block: until then its reference can name a coming message. See
+     * {@code QueueDispatcherTest#findsAReferenceWhoseFirstMessageNoQueueNeedsNow}.
+     */
     void pass(List<Dispatch> messages) {
         if (isSettled()) {
             return;
@@ -134,7 +138,14 @@ final class EarlierDispatches {
         return dropped != null ? dropped : listed.get(InBurst.of(message));
     }
 
-    /** The store completes a copy that was found, and those of a message with too many queues, which have other keys. */
+    /**
+     * Returns a message with the queues that still lack it. If a reference has added it, these are the queues from
+     * which the broker has dropped that reference. See
+     * {@code QueueDispatcherTest#copiesMessagesToTheQueuesFromWhichTheBrokerHasDroppedTheirReference}.
+     *
+     * <p>Otherwise the message counts as new, with two exceptions in which the store must search itself: a copy was
+     * found, which may lack some queues, or the message has so many queues that its copies have other keys.
+     */
     private Dispatch rest(Dispatch message, Set<String> copies) {
         if (!message.again() || message.queues().isEmpty()) {
             return message;

@@ -182,7 +182,11 @@ final class MergingReader {
                 lowest);
     }
 
-    /** The messages of one handler must not overtake those of another that is about to start. */
+    /**
+     * A topic has two handlers: for single clients, and for subscribers. They start one after the other. If the first
+     * read on alone, its messages would overtake earlier messages that the second has yet to add. See
+     * {@code QueueDispatcherTest#directAndSubscribedMessagesHaveOneOrder}.
+     */
     private boolean awaitsHandler() {
         String topic = queues.get(0).topic();
         if (jobs.size() > 1
@@ -251,6 +255,8 @@ final class MergingReader {
         List<Pulled> batch = reading.take();
         if (batch.isEmpty()) {
             at.taken = reading.offsets();
+            // Only messages that no handler needs were passed. While an earlier batch is unfinished, the checkpoints
+            // must stay before it (QueueDispatcherTest#neitherLosesNorRepeatsNorReordersAMessageInManyCrashes).
             if (!isHandling) {
                 moveTo(at, at.taken);
             }
@@ -262,6 +268,8 @@ final class MergingReader {
         }
         for (CompletionStage<Runnable> request : reading.request()) {
             request.whenComplete((answer, fault) -> inTurn(() -> {
+                // The jobs or the log may have changed since the request. Its answer or failure is then about offsets
+                // that the reader has left (MergingReaderTest#ignoresThePullsOfFormerJobs).
                 if (reading.equals(puller) && !isOutdated(at)) {
                     throwIfFailed(fault);
                     answer.run();
@@ -270,6 +278,9 @@ final class MergingReader {
         }
     }
 
+    /**
+     * Whether further messages may be prepared while a batch is being added. After a fault they would be dropped.
+     */
     private boolean mayReadAhead(Progress at) {
         int gathered = open == null ? 0 : open.handled.size();
         return at.fault == null && gathered < at.handler.mostAhead() && limit.hasRoom(gathered);
@@ -350,9 +361,12 @@ final class MergingReader {
                 .whenComplete((all, fault) -> inTurn(() -> {
                     isBusy = false;
                     throwIfFailed(fault);
+                    // The log was cut during the search, so some offsets may be of the old log and some of the new.
                     if (broker.counted(0) != base) {
                         throw new GatewayException(Category.RETRY, broker + " has lost part of its commit log");
                     }
+                    // The results are in the order of the jobs that were asked for. For other jobs, the next turn
+                    // searches again (MergingReaderTest#ignoresTheOffsetsThatItFindsForFormerJobs).
                     if (asked.equals(jobs)) {
                         begin(base, found);
                     }
@@ -397,8 +411,14 @@ final class MergingReader {
     }
 
     /**
-     * If the broker lost messages from before the checkpoint, new messages have their offsets, so the reader goes back.
-     * It also goes back if any broker may have lost a copy.
+     * Where a job goes on in a queue: usually at its checkpoint. It goes back in two cases.
+     *
+     * <p>A failover has cut the log before the checkpoint, and new messages have taken the offsets of the lost
+     * messages. At the checkpoint, the reader would skip them. See
+     * {@code MergingReaderTest#goesBackFromTheCheckpointOfAnotherGatewayIfTheBrokerLostMessagesBeforeIt}.
+     *
+     * <p>A broker has lost the entry for a message that is still there. See
+     * {@code MergingReaderTest#handlesAMessageAgainIfTheBrokerLostItsCopy}.
      */
     private CompletionStage<Found> findOffset(Job job, int queue) {
         long start = job.terms.start();
@@ -441,6 +461,10 @@ final class MergingReader {
             isBusy = false;
             throwIfFailed(fault);
             forgetFailures();
+            // The lookup of the routes takes time. If the jobs or the log have changed meanwhile, or a batch has
+            // failed, the reader pulls again from its checkpoints. These messages would then be handled twice, out of
+            // order, or although they are lost
+            // (MergingReaderTest#dropsAMessageThatTheBrokerLosesWhileItsRoutesAreLookedUp).
             if (change == null && at.equals(progress) && at.fault == null && !isOutdated(at)) {
                 handlePrepared(at, batch, handlers, behind);
             }
@@ -461,6 +485,8 @@ final class MergingReader {
 
     private void handlePrepared(
             Progress at, List<Pulled> batch, List<List<BackendMessageHandler>> handlers, long[] behind) {
+        // This gateway has not renewed its lease in time, so another gateway may be adding the same messages
+        // (MergingReaderTest#handlesNothingWhileAnotherGatewayMayHaveTakenOver).
         if (!context.assignment().isSure()) {
             throw new GatewayException(Category.RETRY, "other nodes may have declared this one dead");
         }
@@ -493,7 +519,11 @@ final class MergingReader {
                 .whenComplete((all, fault) -> inTurn(() -> finish(batch, behind, fault)));
     }
 
-    /** The copies of a batch are before these marks. If a broker got a new log generation meanwhile, its mark counts as lost. */
+    /**
+     * The marks before which the entries of a batch lie. A broker can store an entry and lose it in a failover before
+     * the batch is done. Its present mark would then say that nothing is lost, so the batch gets a mark in the lost
+     * log. See {@code MergingReaderTest#handlesAMessageAgainIfAnotherBrokerLostItsEndWhileTheCopyWasUnderWay}.
+     */
     private Map<Broker, Long> marksAfter(Batch batch) {
         Map<Broker, Long> marks = new HashMap<>(2);
         for (Broker each : context.brokers().get()) {
@@ -512,11 +542,13 @@ final class MergingReader {
         isFinishing = false;
         limit.onDone(batch.handled.size(), batch.bytes, broker.host().nanos() - lastEndNanos);
         at.fault = at.fault == null ? fault : at.fault;
-        if (at.fault == null
-                && !isOutdated(at)) { // otherwise the messages are read again, since their copies may be lost
+        // If the log has changed, the checkpoints stay and the messages are read again: their entries may be lost.
+        if (at.fault == null && !isOutdated(at)) {
             recent.add(at.resumable, marksAfter(batch), broker.host().nanos());
             moveTo(at, behind);
         } else if (at.fault != null && open == null && change == null) {
+            // A batch that was opened behind the failed batch must end first. Its messages, too, may have been added,
+            // so all up to its end are searched for when they are read again.
             long[] againUntil = indexes()
                     .mapToLong(i -> Math.max(at.againUntil[i], behind[i]))
                     .toArray();
@@ -547,7 +579,11 @@ final class MergingReader {
         warned = false;
     }
 
-    /** The checkpoints go back to 0 while the topic is missing: a new one could pass them before the next pull. */
+    /**
+     * Whether the topic was deleted. The checkpoints then go back to 0 at once. If they waited for the new topic, that
+     * could grow past them between two pulls, and its first messages would be skipped. See
+     * {@code MergingReaderTest#readsATopicFromItsStartThatWasMissingAndHasPassedTheOldOffset}.
+     */
     private boolean isDeleted(Throwable fault) {
         return progress != null
                 && Arrays.stream(progress.resumable).anyMatch(offset -> offset > 0)

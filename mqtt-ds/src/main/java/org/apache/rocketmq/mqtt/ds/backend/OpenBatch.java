@@ -29,6 +29,9 @@ final class OpenBatch {
     /** The batch before this one; null for the first batch, and after {@link #end}. */
     private @Nullable OpenBatch earlier;
 
+    /**
+     * Whether a subscriber of this gateway was not offered a message of this batch, and waits for its entry.
+     */
     private boolean isAwaitedHere;
 
     OpenBatch(@Nullable OpenBatch earlier, long nowNanos) {
@@ -36,7 +39,16 @@ final class OpenBatch {
         this.sinceNanos = nowNanos;
     }
 
-    /** @param mayOffer false if the message can reach its queues in another way, or another gateway may add it */
+    /**
+     * Adds a message, and offers it unless it could overtake an earlier message. That is so if a subscriber of this
+     * gateway waits for the entry of an earlier message, in this batch
+     * ({@code QueueDispatcherTest#offersNoMessageBehindOneOfItsOwnBatchThatASubscriberWaitsFor_MQTT_4_6_0_5}) or in the
+     * last ({@code QueueDispatcherTest#offersNoMessageBehindOneThatASubscriberWaitsFor_MQTT_4_6_0_5}). It is also so if
+     * the last batch has failed and will be read again
+     * ({@code QueueDispatcherTest#offersNoMessageBehindABatchThatHasFailed_MQTT_4_6_0_5}).
+     *
+     * @param mayOffer false if the message can reach its queues in another way, or another gateway may add it
+     */
     void add(Dispatch message, long run, boolean mayOffer, ReferenceStore references) {
         messages.add(message);
         OpenBatch open = earlier == null || earlier.isAnnounced() ? null : earlier;
@@ -56,7 +68,9 @@ final class OpenBatch {
         return done.isDone() && !done.isCompletedExceptionally();
     }
 
-    /** No further message follows. Returns what these must wait for, which is done already. */
+    /**
+     * No further message follows. Returns the outcome of the batch before, which has ended already.
+     */
     CompletionStage<Void> end() {
         CompletableFuture<Void> before = earlier == null ? CompletableFuture.completedFuture(null) : earlier.done;
         earlier = null;

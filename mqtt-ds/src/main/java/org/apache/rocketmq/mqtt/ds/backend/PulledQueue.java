@@ -214,7 +214,9 @@ final class PulledQueue implements LogMerge.Queue {
             address.broker().sawMessageAt(address.broker().positionOf(last)); // to notice if the broker loses it
         }
         for (MessageExt message : InnerBatches.unwrap(messages)) {
-            if (from == next || message.getQueueOffset() >= next) { // the other pull may have come first
+            // The held pull and a fetch can both bring a message. It is taken from the first answer
+            // (MergingReaderTest#handlesAMessageOnceThatTheHeldPullBringsAgain).
+            if (from == next || message.getQueueOffset() >= next) {
                 add(message);
             }
         }

@@ -27,15 +27,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gathers the messages of one batch that light queues lack, and adds them in their order, in {@linkplain DispatchStep
- * steps}. One batch is added at a time, with one step under way for each broker. Lives as long as its {@link MergingReader}
- * reads on without a jump. The reader owns the open batch; the steps share only thread-safe state.
+ * Gathers the messages of one batch that light queues lack, and adds them in their order, in {@link DispatchStep}s. One
+ * batch is added at a time, with one step under way for each broker.
+ *
+ * <p>A message is read <em>again</em> if an earlier reader, or an attempt without an answer, may have added it.
+ * {@link EarlierDispatches} then searches for its entry first. A <em>repeat</em> is something else: a second send of
+ * the service's SDK, which {@link RepeatedSends} recognizes.
+ *
+ * <p>Lives as long as its {@link MergingReader} reads on without a jump. The reader owns the open batch; the steps
+ * share only thread-safe state.
  */
 final class QueueDispatcher implements QueueHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueDispatcher.class);
 
-    /** The maximum age of a message counts from its entry, unless that comes so much later. */
+    /**
+     * Subscribers count the maximum age of a message from its entry. If the entry comes so much later than the message,
+     * it is a copy that has the true expiry.
+     */
     private static final long LATE_MILLIS = 2_000;
 
     private final LightQueueDispatcher store;
@@ -44,14 +53,19 @@ final class QueueDispatcher implements QueueHandler {
     private final Router router;
     private final EarlierDispatches earlier;
 
-    /** Steps for several brokers can fail together, and {@link #earlier} is not thread-safe. */
+    /**
+     * Steps for several brokers can fail together, and each then searches for its entry. One search runs at a time,
+     * because {@link #earlier} is not thread-safe.
+     */
     private final RequestQueue searches = new RequestQueue(1);
 
     private final WaitingCopies waiting = new WaitingCopies();
 
     /** Null until a message of the present batch needs an entry. */
     private @Nullable OpenBatch batch;
-    /** The last batch with such messages, without them. */
+    /**
+     * The batch that has ended last, without its messages. The next batch waits for it.
+     */
     private @Nullable OpenBatch last;
 
     /** See {@link Dispatch#blocks}. The map is replaced, and not changed. */
@@ -66,10 +80,16 @@ final class QueueDispatcher implements QueueHandler {
     /** When the broker has stored the first message of this reader; 0 before it. */
     private volatile long firstStoredAtMillis;
 
-    /** Never decreases, as a broker's times can: DLedger takes them outside the lock of its log. */
+    /**
+     * The store time of the last retained message. It never decreases, although the times of a broker can: DLedger
+     * takes them outside the lock of its log. The metadata would then keep the earlier of two messages. See
+     * {@code QueueDispatcherTest#retainsInTheOrderOfTheLogIfItsTimesGoBack}.
+     */
     private long retainedAtMillis;
 
-    /** For the messages that are being added. */
+    /**
+     * Which handlers would search for the key of the message that {@link #handle} is passing to {@link #add}.
+     */
     private Dispatch.Finder finder = Dispatch.Finder.ROUTED;
 
     /** Decides what a message needs, and {@linkplain #add adds} it for the light queues that lack it. */
@@ -111,6 +131,9 @@ final class QueueDispatcher implements QueueHandler {
         }
         CompletionStage<Void> handled = CompletableFuture.completedStage(null);
         for (BackendMessageHandler each : handlers) {
+            // After a crash, one of the two handlers may go on alone. It finds an entry only by the key of a message
+            // that it handles itself, so an entry may span both handlers only if both search for its key
+            // (QueueDispatcherTest#aHandlerThatGoesOnAloneFindsTheEntriesOfBoth).
             finder = each.name().equals(DispatchKeys.ROUTED)
                     ? Dispatch.Finder.ROUTED
                     : handlers.size() > 1 && store.references().formats().joinsHandlers()
@@ -119,14 +142,19 @@ final class QueueDispatcher implements QueueHandler {
             handled = handled.thenCombine(((Router) each).handle(stored, again, this), (one, other) -> null);
         }
         Message unrouted = batch == null || batch.retained == null ? null : batch.retained.ifUnrouted(stored);
+        // A message to be retained is older than the first subscription of its topic, so the handler for subscribers
+        // skips it. But the subscriber can read the retained messages before this message is among them, and would then
+        // get it in neither way. So it is routed after it is retained
+        // (QueueDispatcherTest#theFirstSubscriberGetsOnlyThoseEarlierMessagesThatAreRetainedAfterIt).
         if (unrouted != null && handlers.stream().noneMatch(each -> each.name().equals(DispatchKeys.ROUTED))) {
-            // The first subscriber of the topic may read the retained messages while this one is being written.
             finder = Dispatch.Finder.ROUTED;
             handled = handled.thenCombine(
                     add(DispatchKeys.ROUTED, stored, unrouted, Set.of(), again), (one, other) -> null);
         }
         Set<QueueName> named = MessageCodec.queueOffsets(stored).keySet();
-        // The message is in no feed. If this gateway ends before the others know of it, the next reader must tell them.
+        // The service has named light queues itself, so the message is in no feed, and other gateways learn of it only
+        // from this reader. If the checkpoint passed the message and this gateway then ended, no reader would tell them
+        // (QueueDispatcherTest#staysBeforeAMessageThatNamesItsQueuesUntilOtherGatewaysKnowOfIt).
         return named.isEmpty()
                 ? handled
                 : handled.thenCombine(store.references().whenKnownToPeers(named), (done, known) -> null);
@@ -151,7 +179,10 @@ final class QueueDispatcher implements QueueHandler {
         return batch;
     }
 
-    /** A reference with the key of this message may have added later ones. */
+    /**
+     * Lets the search of {@link EarlierDispatches} cover the key that another handler has for a message. A reference
+     * with that key may have added later messages, which this handler would otherwise add twice.
+     */
     void searchFor(String handler, MessageExt stored) {
         Message message = MessageCodec.decode(stored);
         if (message != null) {
@@ -168,6 +199,9 @@ final class QueueDispatcher implements QueueHandler {
             String handler, MessageExt stored, Message message, Set<QueueName> queues, boolean again) {
         RetainedBatch retained =
                 batch == null || batch.retained == null || !batch.retained.has(stored) ? null : batch.retained;
+        // A message that is read again stays in the batch even if no queue needs it now. The last reader may have
+        // stored a reference with its key, which also has later messages
+        // (QueueDispatcherTest#findsAReferenceWhoseFirstMessageNoQueueNeedsNow).
         if (queues.isEmpty() && !again && retained == null) {
             return CompletableFuture.completedStage(null);
         }
@@ -187,14 +221,21 @@ final class QueueDispatcher implements QueueHandler {
                 new CompletableFuture<>());
         RepeatedSends.Handled original =
                 RepeatedSends.concern(dispatch) ? store.repeats.add(handler, broker, dispatch) : null;
+        // A repeat is not delivered. If it were retained, it could replace a newer message of its topic
+        // (QueueDispatcherTest#doesNotRetainARepeatThatItRemembers).
         if (retained != null && original != null) {
             retained.remove(stored);
         } else if (retained != null) {
             retained.onDispatch(dispatch, handler.equals(DispatchKeys.ROUTED));
         }
-        if (original != null && original.broker().equals(broker)) { // after a failure, both are read again
+        if (original != null && original.broker().equals(broker)) {
+            // The repeat is done when its first send is. If that fails, this reader reads both again.
             return add(handler, stored, message, Set.of(), again).thenCombine(original.done(), (passed, added) -> null);
-        } else if (original != null) { // its broker may have failed, so later messages do not wait for it
+        } else if (original != null) {
+            // The SDK has repeated its send at this broker, because the broker of the first send did not answer. That
+            // broker may be down, so later messages do not wait for the first send. If the first send fails, the repeat
+            // is added after all. Until then the checkpoint stays before the repeat, or a crash would lose both
+            // (QueueDispatcherTest#keepsARepeatUntilItsFirstSendAtAnotherBrokerIsAdded).
             unsafeRepeats.incrementAndGet();
             CompletionStage<Void> unused = original.done()
                     .exceptionallyCompose(fault -> copy(dispatch))
@@ -202,11 +243,37 @@ final class QueueDispatcher implements QueueHandler {
             return add(handler, stored, message, Set.of(), again);
         }
 
-        boolean mayOffer = !again && assignment.isActive() && waiting.areStored() && !mayRepeatUnseenMessage(dispatch);
+        boolean mayOffer = mayOffer(dispatch);
         openBatch().add(dispatch, run, mayOffer, store.references());
         return dispatch.done();
     }
 
+    /**
+     * Whether subscribers may get a message before its entry is stored. An offer cannot be taken back, so there is none
+     * in four cases.
+     *
+     * <p>The last gateway may have added the message, and subscribers may have it already. See
+     * {@code QueueDispatcherTest#offersNoMessageThatTheLastGatewayMayHaveAdded}.
+     *
+     * <p>The next gateway may add the message, and subscribers would get it again. See
+     * {@code QueueDispatcherTest#offersNoMessageThatTheNextGatewayWillAdd}.
+     *
+     * <p>The message would overtake a copy that waits for a light queue. See
+     * {@code QueueDispatcherTest#noMessageOvertakesACopyOfItsTopicThatWaitsForALightQueue_MQTT_4_6_0_5}.
+     *
+     * <p>The index may still show that the message is a repeat. See
+     * {@code QueueDispatcherTest#offersNoMessageThatMayRepeatOneOfTheLastGateway}.
+     */
+    private boolean mayOffer(Dispatch message) {
+        return !message.again() && assignment.isActive() && waiting.areStored() && !mayRepeatUnseenMessage(message);
+    }
+
+    /**
+     * A service sends a message, the last gateway adds it and ends, and the SDK repeats the send. This reader has not
+     * seen the first send, so only the index of the broker knows it. That can happen until the time for which an SDK
+     * repeats has passed since the first message of this reader. See
+     * {@code QueueDispatcherTest#recognizesARepeatOfAMessageThatTheLastGatewayHasRead}.
+     */
     private boolean mayRepeatUnseenMessage(Dispatch message) {
         return RepeatedSends.concern(message)
                 && message.stored().getStoreTimestamp() - firstStoredAtMillis <= RepeatedSends.WINDOW_MILLIS
@@ -242,7 +309,9 @@ final class QueueDispatcher implements QueueHandler {
     /** Names the original message and the handler, but not the queues: they may differ when it is repeated. */
     private String key(String handler, long position, MessageExt stored) {
         if (!store.references().showsLogOffsets(broker, stored.getTopic())) {
-            // Messages of other queues have the same position.
+            // In a compaction topic or tiered storage, messages of different queues can show the same position. A
+            // search by it would take one message for the other
+            // (QueueDispatcherTest#copiesEachMessageOnceIfPullsShowOtherLogOffsets).
             return DispatchKeys.byOffset(handler, stored, broker.name());
         }
         String part = InnerBatches.isPart(stored) ? "." + stored.getQueueOffset() : "";
@@ -294,7 +363,10 @@ final class QueueDispatcher implements QueueHandler {
                 });
     }
 
-    /** A repeated send is not delivered, so it must not be retained either. */
+    /**
+     * A repeat is not delivered, so it must not be retained either. See
+     * {@code QueueDispatcherTest#doesNotRetainARepeatThatOnlyTheIndexKnows}.
+     */
     private CompletionStage<List<Dispatch>> retainNew(RetainedBatch retained, List<Dispatch> all) {
         return withoutRepeats(all).thenCompose(fresh -> {
             if (fresh.size() < all.size()) {
@@ -310,12 +382,29 @@ final class QueueDispatcher implements QueueHandler {
                 .toList());
     }
 
-    /** A checkpoint within a reference would hide its first message from the next reader. */
+    /**
+     * Whether the checkpoints may move behind the batches that are done. They stay before a copy that waits for a light
+     * queue ({@code QueueDispatcherTest#letsOtherTopicsPassAMessageForWhichTheBrokerHasNoLightQueue}), and before a
+     * repeat whose first send may still fail.
+     *
+     * <p>While messages are read again, a batch can end within a reference of the last reader. With a checkpoint there,
+     * the next reader would not see the first message of that reference, would not find its key, and would add the rest
+     * twice. See {@code QueueDispatcherTest#neitherLosesNorRepeatsNorReordersAMessageInManyCrashes}.
+     */
     @Override
     public boolean canResume(boolean again) {
         return waiting.areStored() && unsafeRepeats.get() == 0 && (!again || earlier.isSettled());
     }
 
+    /**
+     * Returns the messages that light queues still lack, after a search for those that are read again. The last reader
+     * may have ended before it told the other gateways of an entry. The search announces it, and later messages wait
+     * for that. See {@code QueueDispatcherTest#storesTheNextCopyWhenOtherGatewaysKnowOfAReferenceThatItHasFound}.
+     *
+     * <p>A new run begins, because subscribers may not know the entries that are found. They must read their queues
+     * before they get a later message from memory. See
+     * {@code QueueDispatcherTest#beginsANewRunAfterAMessageWhosePositionMayBeUnannounced}.
+     */
     private CompletionStage<List<Dispatch>> needed(List<Dispatch> messages) {
         if (messages.stream().noneMatch(Dispatch::again)) {
             return CompletableFuture.completedStage(messages);
@@ -333,7 +422,14 @@ final class QueueDispatcher implements QueueHandler {
         return needsRetries(step) ? copyAll(messages) : attempt(step).thenCompose(stored -> whenKnownToPeers(messages));
     }
 
-    /** Whether the messages need {@link #copy}, which searches, divides long lists of queues, and waits at a quota. */
+    /**
+     * Whether the messages need {@link #copy}, which searches, divides long lists of queues, and waits at a quota. A
+     * plain attempt at the quota would hold up all topics until it is refused. See
+     * {@code QueueDispatcherTest#makesNoPlainAttemptForACopyAtTheQuotaOfLightQueues}.
+     *
+     * <p>A step would also overtake a copy of the same topic that waits. See
+     * {@code QueueDispatcherTest#noMessageOvertakesACopyOfItsTopicThatWaitsForALightQueue_MQTT_4_6_0_5}.
+     */
     private boolean needsRetries(DispatchStep step) {
         return (step.form() == Form.COPY && broker.hasReachedQuota())
                 || step.messages().stream()
@@ -343,7 +439,11 @@ final class QueueDispatcher implements QueueHandler {
                                 || waiting.lastOf(each.message().topic()) != null);
     }
 
-    /** A subscriber at another gateway would otherwise find a later message in another light queue first. */
+    /**
+     * Two messages go to different light queues of a subscriber at another gateway. If the second were stored before
+     * that gateway knows of the first, the subscriber could read the second from its queue and get it first. See
+     * {@code QueueDispatcherTest#storesTheNextCopyWhenOtherGatewaysKnowOfTheLast}.
+     */
     private CompletionStage<Void> whenKnownToPeers(List<Dispatch> messages) {
         return store.references()
                 .whenKnownToPeers(messages.stream()
@@ -352,7 +452,11 @@ final class QueueDispatcher implements QueueHandler {
                         .toList());
     }
 
-    /** If the step fails, its messages get copies, unless a search finds it. */
+    /**
+     * Stores a step once. If the broker certainly lacks it, its messages get copies. Without an answer the broker may
+     * have it, so only those get copies that a search does not find. See
+     * {@code QueueDispatcherTest#repeatsNoMessageOfAReferenceWithoutAnAnswer}.
+     */
     private CompletionStage<Void> attempt(DispatchStep step) {
         List<Dispatch> messages = step.messages();
         List<ReferenceStore.Entry> entries = messages.stream()
@@ -376,7 +480,16 @@ final class QueueDispatcher implements QueueHandler {
                 .thenCompose(this::copyAll);
     }
 
-    /** The next reader waits for this one, and would send the offered messages again. A failed broker must not hold it up. */
+    /**
+     * Whether a step may be sent now. It may not if another gateway can have taken over unnoticed, because both would
+     * add the messages. See {@code QueueDispatcherTest#storesNoStepWhileAnotherGatewayMayHaveTakenOver}.
+     *
+     * <p>In a planned handover, the next reader waits for this reader. Subscribers may have been offered the messages,
+     * and would get them again from the next reader, so this reader finishes them. See
+     * {@code QueueDispatcherTest#finishesItsMessagesAtAHandoverUnlessAnEarlierOneIsLeft_MQTT_4_6_0_5}. But a broker
+     * that has failed must not hold up the handover. See
+     * {@code QueueDispatcherTest#leavesItsMessagesToTheNextGatewayIfTheirBrokerHasFailed}.
+     */
     private boolean mayFinish(Dispatch first) {
         if (!assignment.isOver()) {
             return assignment.isSure();
@@ -389,7 +502,14 @@ final class QueueDispatcher implements QueueHandler {
         return Stages.inTurn(messages, each -> copy(each).thenCompose(stored -> whenKnownToPeers(List.of(each))));
     }
 
-    /** A fault that concerns only this message does not stop the others: the reader skips and counts it. */
+    /**
+     * Stores a copy, and repeats that until the broker has it. Usually the result waits for the copy. But if the broker
+     * has no room for a further light queue, the copy joins the {@link WaitingCopies} and the result completes, so that
+     * other MQTT topics go on. See
+     * {@code QueueDispatcherTest#letsOtherTopicsPassAMessageForWhichTheBrokerHasNoLightQueue}.
+     *
+     * <p>A fault that concerns only this message does not stop the others: the reader skips and counts the message.
+     */
     private CompletionStage<Void> copy(Dispatch message) {
         StartPoint since = message.isRepeated() ? StartPoint.EARLIEST.with(broker.name(), message.position()) : null;
         CompletableFuture<Void> refused = new CompletableFuture<>();
@@ -421,7 +541,11 @@ final class QueueDispatcher implements QueueHandler {
                 });
     }
 
-    /** Later messages must not overtake one that is read again. */
+    /**
+     * Passes a fault on, unless its message is given up. Any other failed message is read again, here or by the next
+     * gateway, and later messages must not be added before it. See
+     * {@code QueueDispatcherTest#finishesItsMessagesAtAHandoverUnlessAnEarlierOneIsLeft_MQTT_4_6_0_5}.
+     */
     private CompletionStage<Void> unlessSkipped(Throwable fault) {
         return assignment.givesUpAfter(fault)
                 ? CompletableFuture.completedStage(null)

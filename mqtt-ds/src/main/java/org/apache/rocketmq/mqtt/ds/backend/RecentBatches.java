@@ -59,15 +59,20 @@ final class RecentBatches {
         return first(queue, RecentBatches::isLost);
     }
 
-    /** The same for copies that a failover can still lose. The next reader would not know of them. */
+    /**
+     * The first message whose copy a failover can still lose. The stored checkpoint stays before it: if this gateway
+     * ended with the master, the next reader would not know that it must go back. See
+     * {@code RecentBatchesTest#aCopyIsUnsafeUntilASlaveHasIt}.
+     */
     long firstWithUnsafeCopy(int queue) {
         return first(queue, (broker, mark) -> broker.mayLoseBefore(mark) || isLost(broker, mark));
     }
 
-    private static boolean isLost(
-            Broker broker,
-            long mark) { // A mark can be at the very start of its generation, with no message of that generation
-        // before it.
+    /**
+     * A mark is the end of the log, so the last copy lies before it. If the log was cut exactly at the mark, no copy is
+     * lost. See {@code RecentBatchesTest#aLogThatIsCutAtTheMarkOfABatchKeepsItsCopies}.
+     */
+    private static boolean isLost(Broker broker, long mark) {
         return broker.isOfEarlierGeneration(mark) && broker.isOfEarlierGeneration(mark - 1);
     }
 

@@ -73,7 +73,10 @@ public final class RepeatedSends {
                     Hashing.murmur3_128().hashBytes(body).asLong());
         }
 
-        /** An equal one is the same message, or is in the same batch: RocketMQ 5.2 gives all its messages one key. */
+        /**
+         * A send that equals the other in all fields is the same message, or is in the same batch: RocketMQ 5.2 gives
+         * all messages of a batch one key. See {@code QueueDispatcherTest#addsEqualMessagesOfABatchThatShareItsKey}.
+         */
         boolean repeats(Send other) {
             return bodyHash == other.bodyHash
                     && Math.abs(bornAtMillis - other.bornAtMillis) <= WINDOW_MILLIS
@@ -108,8 +111,12 @@ public final class RepeatedSends {
         HashCode target = targetOf(handler, message.stored());
         Send send = Send.of(broker, message.stored());
         Handled before = latest.getIfPresent(target);
+        // After a failure the reader goes back, and meets a message that is older than the remembered message. That is
+        // no repeat (QueueDispatcherTest#doesNotTakeAMessageThatItReadsAgainForTheRepeatOfALaterOne).
         boolean isReadAgain =
                 before != null && before.send.broker.equals(broker) && before.position > message.position();
+        // If the first send has failed or its broker has lost it, the repeat is all that subscribers can get
+        // (QueueDispatcherTest#addsARepeatWhoseFirstSendHasFailed).
         if (before != null && !isReadAgain && send.repeats(before.send) && !before.mayBeLost()) {
             repeats.increment();
             return before;

@@ -51,7 +51,7 @@ public final class TopicFollower implements Duty {
     private final BackendMessageHandler handler;
     private final BackendContext.PullTerms pullTerms;
     private final StartPoint marksAtStart;
-    private @Nullable Run run; // null unless the duty is assigned to this node
+    private @Nullable Assignment run; // null unless the duty is assigned to this node
 
     /** @param handler its name is also that of the duty, and of the stored position */
     public TopicFollower(
@@ -81,7 +81,7 @@ public final class TopicFollower implements Duty {
     @Override
     public void begin(BooleanSupplier sure) {
         owner.execute(() -> {
-            run = new Run(sure);
+            run = new Assignment(sure);
             run.begin();
         });
     }
@@ -90,7 +90,7 @@ public final class TopicFollower implements Duty {
     public CompletionStage<Void> end() {
         return Stages.start(
                 () -> {
-                    Run ending = run;
+                    Assignment ending = run;
                     run = null;
                     return ending == null ? CompletableFuture.completedStage(null) : ending.end();
                 },
@@ -110,7 +110,7 @@ public final class TopicFollower implements Duty {
     }
 
     /** One assignment of the duty to this node. */
-    private final class Run implements ShardAssignment {
+    private final class Assignment implements ShardAssignment {
 
         private final BooleanSupplier sure;
         private final ShardCheckpoints checkpoints = new ShardCheckpoints(cluster::savesFirstEntries);
@@ -120,7 +120,7 @@ public final class TopicFollower implements Duty {
         private List<RepeatingTask> tasks = List.of();
         private volatile boolean over;
 
-        Run(BooleanSupplier sure) {
+        Assignment(BooleanSupplier sure) {
             this.sure = sure;
             ShardContext context = new ShardContext(
                     ConsumeQueue.at(cluster.calls(), PULL_HOLD_MILLIS),

@@ -36,7 +36,12 @@ final class TopicPuller {
         this.context = context;
     }
 
-    /** Removes the messages that no other can precede, in their order, up to the first that must wait. */
+    /**
+     * Removes the waiting messages in the order of the log, up to the first that a message of another queue may
+     * precede. See {@code MergingReaderTest#fetchesEarlierMessagesOfQueuesWhosePullsAreStillHeld}. No message can
+     * precede one that begins where the last message ends. See
+     * {@code MergingReaderTest#asksForNoEndsWhileNothingIsBetweenTheMessagesInTheLog}.
+     */
     List<Pulled> take() {
         List<Pulled> taken = new ArrayList<>(0);
         for (PulledQueue queue = merge.earliest();
@@ -91,7 +96,12 @@ final class TopicPuller {
         return otherQueues > before ? context.readers().refresh.apply(topic) : CompletableFuture.completedStage(null);
     }
 
-    /** If the answer lacks the end of a queue, that queue is pulled. */
+    /**
+     * Asks for the ends of all queues. The answer proves nothing about messages that were seen after the request,
+     * because another queue can have got an earlier message after the broker answered. See
+     * {@code MergingReaderTest#trustsEndsOnlyForMessagesThatWereSeenBeforeTheRequest}. If the answer lacks the end of a
+     * queue, that queue is pulled.
+     */
     private CompletionStage<Runnable> askForEnds(long seen) {
         isAskingForEnds = true;
         QueueAddress any = queues.get(0).address;

@@ -118,7 +118,8 @@ public final class OrphanedBursts implements Duties.Duty {
             if (!acknowledgesAtSlave
                     && (last == null || last.generation != generation || !living.containsAll(last.livingWriters))) {
                 return Stages.inTurn(
-                                broker.startsOfGenerationsAfter(done), start -> restoreBefore(start, broker, generation - done, living))
+                                broker.startsOfGenerationsAfter(done),
+                                start -> restoreBefore(start, broker, generation - done, living))
                         .thenRun(() -> searches.put(broker, new Search(generation, living, since)));
             }
             return acknowledgesAtSlave || now - since > PATIENCE_NANOS
@@ -129,7 +130,12 @@ public final class OrphanedBursts implements Duties.Duty {
 
     private CompletionStage<Void> restoreBefore(long position, Broker broker, long generations, Set<String> living) {
         LastBursts last = new LastBursts(
-                senders.cluster(), broker, position, generations, senders.settings().storeTimeout(), living);
+                senders.cluster(),
+                broker,
+                position,
+                generations,
+                senders.settings().storeTimeout(),
+                living);
         return last.find(directories.parents(), senders.settings()::dispatchTopicFor)
                 .thenCompose(bursts -> Stages.inTurn(
                         bursts.values(),

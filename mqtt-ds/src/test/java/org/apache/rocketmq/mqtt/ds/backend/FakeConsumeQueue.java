@@ -30,6 +30,7 @@ final class FakeConsumeQueue implements ConsumeQueue {
     final List<MessageExt> messages = new ArrayList<>();
     final Queue<CompletableFuture<PullResponse>> held = new ArrayDeque<>();
     final Queue<PullResponse> answers = new ArrayDeque<>(); // returned first
+    CompletableFuture<Void> answersSearches = CompletableFuture.completedFuture(null);
     int pulls;
     int mostPerPull = Integer.MAX_VALUE;
     private final Broker broker;
@@ -149,6 +150,7 @@ final class FakeConsumeQueue implements ConsumeQueue {
         long offset = messages.stream()
                 .filter(message -> broker.positionOf(message.getCommitLogOffset()) < position)
                 .count();
-        return CompletableFuture.completedStage(new Found(offset, messages.size()));
+        Found found = new Found(offset, messages.size());
+        return answersSearches.thenApply(now -> found);
     }
 }

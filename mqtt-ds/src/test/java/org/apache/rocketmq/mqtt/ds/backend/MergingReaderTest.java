@@ -41,6 +41,7 @@ final class MergingReaderTest {
 
     private final CountingMeters meters = new CountingMeters();
     private final Broker broker = Brokers.knownTo(START);
+    private final Broker otherBroker = Brokers.polled(Brokers.named("other"), START);
     private final QueueAddress address = new QueueAddress(broker, "t", 0);
     private final FakeConsumeQueue queue = new FakeConsumeQueue(broker, START);
     private final List<FakeConsumeQueue> three = List.of(queue, queue.sibling(1), queue.sibling(2));
@@ -209,6 +210,83 @@ final class MergingReaderTest {
 
         assertThat(handled).containsExactly("a", "a", "b");
         assertThat(reader.assign(List.of()).toCompletableFuture()).isCompleted();
+    }
+
+    @Test
+    void handlesAMessageAgainIfAnotherBrokerLostItsEndWhileTheCopyWasUnderWay() {
+        CompletableFuture<Void> copied = new CompletableFuture<>();
+        waits.put("a", copied);
+        MergingReader reader = started();
+        store("a");
+        Brokers.endsAt(otherBroker, START + FakeConsumeQueue.MESSAGE_BYTES);
+        Brokers.endsAt(otherBroker, START);
+        copied.complete(null);
+
+        reader.goBackIfNeeded();
+
+        assertThat(handled).containsExactly("a", "a");
+    }
+
+    @Test
+    void goesBackFromTheCheckpointOfAnotherGatewayIfTheBrokerLostMessagesBeforeIt() {
+        store("a", "b", "c");
+        checkpoints.open("h", address).next = broker.counted(3);
+        Brokers.endsAt(broker, queue.commitLogEnd());
+        queue.lose(2);
+        Brokers.endsAt(broker, queue.commitLogEnd());
+        store("d", "e", "f");
+
+        started();
+
+        assertThat(handled).containsExactly("d", "e", "f");
+    }
+
+    @Test
+    void dropsAMessageThatTheBrokerLosesWhileItsRoutesAreLookedUp() {
+        CompletableFuture<Void> routes = new CompletableFuture<>();
+        prepared = routes;
+        started();
+        store("lost");
+        queue.lose(1);
+        Brokers.endsAt(broker, queue.commitLogEnd());
+        store("new");
+
+        routes.complete(null);
+
+        assertThat(handled).containsExactly("new");
+    }
+
+    @Test
+    void handlesNothingWhileAnotherGatewayMayHaveTakenOver() {
+        started();
+        assignment.sure = false;
+        store("a");
+        assertThat(handled).isEmpty();
+
+        assignment.sure = true;
+        delayed.run();
+
+        assertThat(handled).containsExactly("a");
+    }
+
+    @Test
+    void ignoresThePullsOfFormerJobs() {
+        assertThat(started().assign(List.of()).toCompletableFuture()).isCompleted();
+
+        queue.held.remove().completeExceptionally(new GatewayException(Category.RETRY, "no answer"));
+
+        assertThat(meters.count("mqtt_feed_failures")).isZero();
+    }
+
+    @Test
+    void ignoresTheOffsetsThatItFindsForFormerJobs() {
+        queue.answersSearches = new CompletableFuture<>();
+        assertThat(started().assign(List.of()).toCompletableFuture()).isCompleted();
+
+        queue.answersSearches.complete(null);
+
+        assertThat(meters.count("mqtt_feed_failures")).isZero();
+        assertThat(checkpoint()).isNull();
     }
 
     @Test
@@ -436,7 +514,7 @@ final class MergingReaderTest {
         ShardContext context = new ShardContext(
                 sources,
                 this::askForEnds,
-                () -> List.of(broker),
+                () -> List.of(broker, otherBroker),
                 checkpoints,
                 assignment,
                 delayed,

@@ -15,8 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.sysflag.MessageSysFlag;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder.Put;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
@@ -27,6 +29,8 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.backend.topic.ServiceTopics;
@@ -61,6 +65,7 @@ final class QueueDispatcherTest {
     private final Checkpoint checkpoint = new Checkpoint();
     private final List<Checkpoint> checkpoints = new ArrayList<>(List.of(checkpoint));
     private final List<Long> retainedAt = new ArrayList<>();
+    private RepeatedSends repeats = newRepeats();
     private long subscribedAt = START;
     private int count;
     /** Null unless the reader also handles messages to single clients. */
@@ -155,6 +160,103 @@ final class QueueDispatcherTest {
         sources.forEach(FakeConsumeQueue::wake);
 
         assertThat(lightQueues.offered).hasSize(1);
+    }
+
+    @Test
+    void offersNoMessageBehindOneOfItsOwnBatchThatASubscriberWaitsFor_MQTT_4_6_0_5() {
+        subscribe("t/a");
+        start();
+
+        for (Awaited awaited : List.of(Awaited.BY_NOBODY, Awaited.HERE, Awaited.BY_NOBODY)) {
+            lightQueues.awaited = awaited;
+            send("t/a");
+            source.wake();
+        }
+
+        assertThat(offered()).containsExactly("0");
+    }
+
+    @Test
+    void offersNoMessageBehindABatchThatHasFailed_MQTT_4_6_0_5() {
+        lightQueues.awaited = Awaited.BY_NOBODY;
+        OpenBatch failed = new OpenBatch(null, 0);
+        failed.done.completeExceptionally(new GatewayException(Category.RETRY, "the broker is away"));
+
+        new OpenBatch(failed, 0).add(Dispatches.of(send("t/a", 10), START), 1, true, lightQueues);
+
+        assertThat(offered()).isEmpty();
+    }
+
+    @Test
+    void offersNoMessageThatTheLastGatewayMayHaveAdded() {
+        subscribe("t/a");
+        lightQueues.awaited = Awaited.BY_NOBODY;
+        send("t/a");
+        start();
+        dispatch();
+
+        send("t/a");
+        source.wake();
+
+        assertThat(offered()).containsExactly("1");
+    }
+
+    @Test
+    void offersNoMessageThatTheNextGatewayWillAdd() {
+        subscribe("t/a");
+        lightQueues.awaited = Awaited.BY_NOBODY;
+        start();
+        assignment.over = true;
+
+        send("t/a");
+        source.wake();
+
+        assertThat(offered()).isEmpty();
+    }
+
+    @Test
+    void offersNoMessageThatMayRepeatOneOfTheLastGateway() {
+        subscribe("t/a");
+        lightQueues.awaited = Awaited.BY_NOBODY;
+        start();
+
+        sendOnce("t/a", "open", 0);
+        source.wake();
+
+        assertThat(offered()).isEmpty();
+    }
+
+    @Test
+    void noMessageOvertakesACopyOfItsTopicThatWaitsForALightQueue_MQTT_4_6_0_5() {
+        subscribe("t/new");
+        lightQueues.isRefused = message -> true;
+        Brokers.reachQuota(broker);
+        start();
+        send("t/new");
+        dispatch();
+        lightQueues.isRefused = message -> false;
+        lightQueues.awaited = Awaited.BY_NOBODY;
+
+        send("t/new", "t/new");
+        dispatch();
+        assertThat(offered()).isEmpty();
+        delayed.run();
+        dispatch();
+
+        assertThat(received("t/new")).containsExactly("0", "1", "2");
+    }
+
+    @Test
+    void makesNoPlainAttemptForACopyAtTheQuotaOfLightQueues() {
+        subscribe("t/a");
+        Brokers.reachQuota(broker);
+        start();
+
+        send("t/a");
+        dispatch();
+
+        assertThat(received("t/a")).containsExactly("0");
+        assertThat(lightQueues.runs).as("steps").isEmpty();
     }
 
     @Test
@@ -288,6 +390,45 @@ final class QueueDispatcherTest {
         dispatch();
 
         assertThat(lightQueues.stored).containsExactly("0", "1");
+    }
+
+    @Test
+    void storesTheNextCopyWhenOtherGatewaysKnowOfAReferenceThatItHasFound() {
+        subscribe("t/a", "t/b");
+        start();
+        send("t/a", "t/a");
+        dispatch();
+        checkpoint.next = broker.counted(0);
+        lightQueues.knownToPeers = new CompletableFuture<>();
+        send("t/b");
+        start();
+        dispatch();
+        assertThat(received("t/b")).isEmpty();
+
+        lightQueues.knownToPeers.complete(null);
+        dispatch();
+
+        assertThat(received("t/b")).containsExactly("2");
+    }
+
+    @Test
+    void staysBeforeAMessageThatNamesItsQueuesUntilOtherGatewaysKnowOfIt() {
+        subscribe("t/a");
+        lightQueues.knownToPeers = new CompletableFuture<>();
+        start();
+        send("t/nobody", 10)
+                .getProperties()
+                .putAll(Map.of(
+                        MessageProperties.DISPATCH_LIST,
+                        queue("t/b").value(),
+                        MessageConst.PROPERTY_INNER_MULTI_QUEUE_OFFSET,
+                        "0"));
+        dispatch();
+        assertThat(checkpoint.next).isEqualTo(broker.counted(0));
+
+        lightQueues.knownToPeers.complete(null);
+
+        assertThat(checkpoint.next).isEqualTo(broker.counted(1));
     }
 
     @Test
@@ -440,6 +581,34 @@ final class QueueDispatcherTest {
         assertThat(lightQueues.stored).isEqualTo(isLeft ? List.of() : List.of("0", "1"));
     }
 
+    @Test
+    void leavesItsMessagesToTheNextGatewayIfTheirBrokerHasFailed() {
+        subscribe("t/a");
+        start();
+        send("t/a");
+        source.wake();
+
+        assignment.over = true;
+        Brokers.leaveOut(broker);
+        dispatch();
+
+        assertThat(lightQueues.stored).isEmpty();
+        assertThat(checkpoint.next).isEqualTo(broker.counted(0));
+    }
+
+    @Test
+    void storesNoStepWhileAnotherGatewayMayHaveTakenOver() {
+        subscribe("t/a");
+        start();
+        send("t/a");
+        source.wake();
+
+        assignment.sure = false;
+        dispatch();
+
+        assertThat(lightQueues.stored).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void repeatsNoMessageOfAReferenceWithoutAnAnswer(boolean isAtHome) {
@@ -504,6 +673,25 @@ final class QueueDispatcherTest {
         dispatch();
 
         assertThat(lightQueues.stored).containsExactly("[0, 1]");
+    }
+
+    /** The next reader has forgotten the first block when it comes to the message that a queue still needs. */
+    @Test
+    void endsAReferenceWithTheBlockOfItsFirstMessage() {
+        subscribe("t/a", "t/b");
+        start();
+        IntStream.range(1, Dispatch.BLOCK_SIZE).forEach(i -> send(i == 1 ? "t/b" : "t/nobody"));
+        source.wake(); // the further messages gather behind this batch
+        send("t/a", "t/a", "t/b");
+        dispatch();
+
+        routes.remove(new TopicFilter("t/a"));
+        checkpoint.next = broker.counted(0);
+        source.mostPerPull = 1;
+        start();
+        dispatch();
+
+        assertThat(lightQueues.stored).containsExactly("0", "31", "[32, 33]");
     }
 
     @Test
@@ -573,6 +761,46 @@ final class QueueDispatcherTest {
         assertThat(received("t/+")).containsExactly("open");
         assertThat(meters.count("mqtt_feed_repeats")).isEqualTo(2);
         assertThat(checkpointsNow()).containsExactly(broker.counted(3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void keepsARepeatUntilItsFirstSendAtAnotherBrokerIsAdded(boolean isAdded) {
+        subscribe("t/+");
+        start();
+        Dispatch first = Dispatches.of(sendOnce("t/a", "open", 0), START);
+        assertThat(repeats.add(RoutedMessageHandler.NAME, Brokers.named("other"), first))
+                .isNull();
+        send("t/a");
+        dispatch();
+        assertThat(received("t/+")).containsExactly("1");
+        assertThat(checkpoint.next).isEqualTo(broker.counted(0));
+
+        Stages.complete(first.done(), isAdded ? null : new GatewayException(Category.RETRY, "the broker has failed"));
+        dispatch();
+        dispatch();
+
+        assertThat(received("t/+")).isEqualTo(isAdded ? List.of("1") : List.of("1", "open"));
+        assertThat(checkpoint.next).isEqualTo(broker.counted(2));
+    }
+
+    @Test
+    void addsARepeatWhoseFirstSendHasFailed() {
+        Dispatch first = Dispatches.of(sendOnce("t/a", "open", 0), START);
+        assertThat(repeats.add("handler", broker, first)).isNull();
+        first.done().completeExceptionally(new GatewayException(Category.RETRY, "the broker has failed"));
+
+        assertThat(repeats.add("handler", broker, Dispatches.of(sendOnce("t/a", "open", 1), START + 1)))
+                .isNull();
+    }
+
+    @Test
+    void doesNotTakeAMessageThatItReadsAgainForTheRepeatOfALaterOne() {
+        Dispatch earlier = Dispatches.of(sendOnce("t/a", "open", 0), START);
+        Dispatch later = Dispatches.of(sendOnce("t/a", "open", 2), START + 2);
+        assertThat(repeats.add("handler", broker, later)).isNull();
+
+        assertThat(repeats.add("handler", broker, earlier)).isNull();
     }
 
     @Test
@@ -657,6 +885,42 @@ final class QueueDispatcherTest {
         assertThat(retainedAt).hasSize(2);
     }
 
+    @Test
+    void doesNotRetainARepeatThatItRemembers() {
+        direct = new Checkpoint();
+        subscribe("t/a");
+        start();
+        MessageExt longAgo = send("t/nobody", 10); // so that the index is not asked
+        longAgo.setStoreTimestamp(longAgo.getStoreTimestamp() - 2 * RepeatedSends.WINDOW_MILLIS);
+
+        withRetain(sendOnce("t/a", "on", 0));
+        withRetain(sendOnce("t/a", "on", 1));
+        dispatch();
+
+        assertThat(received("t/a")).containsExactly("on");
+        assertThat(retainedAt).hasSize(1);
+    }
+
+    /** Subscribers compare the revision with that of the retained message which they got at their SUBSCRIBE. */
+    @Test
+    void copiesRetainedMessagesBecauseOnlyACopyHasTheirRevision() {
+        direct = new Checkpoint();
+        subscribe("t/+");
+        start();
+
+        withRetain(send("t/a", 10));
+        withRetain(send("t/b", 10));
+        dispatch();
+
+        assertThat(lightQueues.stored).containsExactly("0", "1");
+    }
+
+    private List<String> offered() {
+        return lightQueues.offered.keySet().stream()
+                .map(message -> message.payload().utf8().strip())
+                .toList();
+    }
+
     private static MessageExt withRetain(MessageExt message) {
         message.putUserProperty(MessageProperties.RETAIN, "true");
         return message;
@@ -668,6 +932,10 @@ final class QueueDispatcherTest {
         message.setBornTimestamp(bornAtMillis);
         message.getProperties().putAll(Map.of(MessageProperties.QOS, "2", MessageProperties.UNIQUE_KEY, "key"));
         return message;
+    }
+
+    private RepeatedSends newRepeats() {
+        return new RepeatedSends((at, topic, key) -> withKey(key), meters);
     }
 
     private CompletableFuture<List<MessageExt>> withKey(String key) {
@@ -696,6 +964,7 @@ final class QueueDispatcherTest {
     private void start(List<Integer> queueIds) {
         sources.forEach(each -> each.held.clear());
         lightQueues.dropRequests();
+        repeats = newRepeats();
         QueueDirectory queues = new QueueDirectory(routes);
         RoutedMessageHandler handler = new RoutedMessageHandler(
                 new ServiceTopics(new ParentTopics("default", Set.of()), Set.of()),
@@ -706,7 +975,7 @@ final class QueueDispatcherTest {
                         queues,
                         (queue, at, position, content, from) -> {},
                         topic -> true,
-                        new RepeatedSends((at, topic, key) -> withKey(key), meters),
+                        repeats,
                         delayed,
                         meters),
                 new ServiceReceipts(delayed, meters),
