@@ -7,7 +7,7 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.api.cluster.FakeFrontLinks;
-import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Run;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.FrontProcess;
 import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions.Group;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
@@ -46,7 +46,7 @@ final class SystemViewTest extends TwoGateways {
     void aLostFrontIsAProblemUntilItIsForgotten() throws Exception {
         FakeFrontLinks links = new FakeFrontLinks();
         two.api.fronts().follow(links);
-        Run lost = new Run("host:1883", "2.0", 1_000);
+        FrontProcess lost = new FrontProcess("host:1883", "2.0", 1_000);
         links.link(lost, 5);
         assertThat(one.get("/fronts", "FrontPage").toString()).contains("\"connections\":5", "[\"two\"]");
         assertThat(one.send("DELETE", "/fronts/host:1883", "").statusCode()).isEqualTo(409);
@@ -56,7 +56,7 @@ final class SystemViewTest extends TwoGateways {
         assertThat(overview.get("verdict").getAsString()).isEqualTo("error");
         assertThat(overview.get("problems").toString()).contains("noFront", "mqttctl fronts forget host:1883");
 
-        links.link(new Run("other", "2.0", 2_000), 0);
+        links.link(new FrontProcess("other", "2.0", 2_000), 0);
         assertThat(one.send("DELETE", "/fronts/host%3A1883", "").statusCode()).isEqualTo(200);
         assertThat(one.send("DELETE", "/fronts/host:1883", "").statusCode()).isEqualTo(404);
         assertThat(one.get("/overview", "Overview").get("verdict").getAsString())

@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
 import org.junit.jupiter.api.Test;
 
 final class FrontReportTest implements FrontLinks {
-    private List<Linked> linked = List.of(new Linked(new Run("north", "2.0", 1), "192.0.2.5", 2, 7));
+    private List<Linked> linked = List.of(new Linked(new FrontProcess("north", "2.0", 1), "192.0.2.5", 2, 7));
     private Runnable changed = () -> {};
 
     @Override

@@ -30,7 +30,7 @@ public final class AmqpChannel {
 
     private final int number;
     private final ConnectionContext connection;
-    private final Owner owner;
+    private final ConnectionView owner;
     private final ChannelOutput output;
     private final ExchangeFlow exchanges;
     private final QueueFlow queues;
@@ -61,7 +61,7 @@ public final class AmqpChannel {
     private @Nullable Method unsentClose;
 
     /** The connection, as a channel sees it. */
-    public interface Owner {
+    public interface ConnectionView {
         /** The number of the channel is free. */
         void closed(int number);
 
@@ -69,7 +69,7 @@ public final class AmqpChannel {
         void fail(AmqpException error, @Nullable Method cause);
     }
 
-    public AmqpChannel(int number, ConnectionContext connection, Owner owner) {
+    public AmqpChannel(int number, ConnectionContext connection, ConnectionView owner) {
         this.number = number;
         this.connection = connection;
         this.owner = owner;

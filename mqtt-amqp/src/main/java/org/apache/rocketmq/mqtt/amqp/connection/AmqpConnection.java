@@ -40,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** An open connection: passes commands to their channels, and decides when and how it ends. Event loop only. */
-final class AmqpConnection extends ChannelInboundHandlerAdapter implements AmqpChannel.Owner {
+final class AmqpConnection extends ChannelInboundHandlerAdapter implements AmqpChannel.ConnectionView {
     private static final Logger LOG = LoggerFactory.getLogger(AmqpConnection.class);
 
     /** How long the client has for its last acknowledgements, and then for {@code close-ok}. */

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.cluster.Fronts.Front;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Answers;
 import org.apache.rocketmq.mqtt.api.cluster.StoredFronts.Row;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.FrontProcess;
 import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Linked;
-import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Run;
 import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Survey;
 
 /** Joins what the gateways say of their links, and decides which of the stored fronts are lost. Immutable. */
@@ -29,8 +29,8 @@ final class FrontCensus {
     static final int MAX_UNLINKED = 100;
 
     private final Answers<Report> answers;
-    private final Map<Run, List<Sighting>> linked = new LinkedHashMap<>();
-    private final Set<Run> stopped = new HashSet<>();
+    private final Map<FrontProcess, List<Sighting>> linked = new LinkedHashMap<>();
+    private final Set<FrontProcess> stopped = new HashSet<>();
 
     /** The answer of one gateway. */
     record Report(String gateway, Survey survey) {}
@@ -52,7 +52,7 @@ final class FrontCensus {
         return answers.answers().stream().map(Report::survey);
     }
 
-    private Stream<Run> running() {
+    private Stream<FrontProcess> running() {
         return linked.keySet().stream().filter(run -> !stopped.contains(run));
     }
 
@@ -60,8 +60,8 @@ final class FrontCensus {
     Map<String, Row> update(Map<String, Row> stored, long nowMillis) {
         Map<String, Row> next = new TreeMap<>();
         running()
-                .filter(Run::isNamed)
-                .sorted(Comparator.comparingLong(Run::startedMillis))
+                .filter(FrontProcess::isNamed)
+                .sorted(Comparator.comparingLong(FrontProcess::startedMillis))
                 .forEach(run -> next.put(
                         run.name(), Row.of(run, sightings(run).get(0).links.address())));
         // A front can have another address at each gateway, which is no reason for a write.
@@ -85,7 +85,7 @@ final class FrontCensus {
                 .anyMatch(run -> run.name().equals(row.name()) && run.startedMillis() >= row.startedMillis());
     }
 
-    private List<Sighting> sightings(Run run) {
+    private List<Sighting> sightings(FrontProcess run) {
         return linked.getOrDefault(run, List.of());
     }
 
@@ -105,7 +105,7 @@ final class FrontCensus {
                 answers.unreached());
     }
 
-    private Front describe(Run run) {
+    private Front describe(FrontProcess run) {
         List<Sighting> all = sightings(run);
         return new Front(
                 run.name(),

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
-import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Run;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.FrontProcess;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 
 /** Keeps the fronts that have not announced a stop in the metadata: each is the name of a bookmark. Any thread. */
@@ -24,7 +24,7 @@ record StoredFronts(Bookmarks bookmarks) {
 
     /** @param lostMillis 0 unless the gateways have found that none has a link to it */
     record Row(String name, String version, long startedMillis, String address, long lostMillis) {
-        static Row of(Run run, String address) {
+        static Row of(FrontProcess run, String address) {
             return new Row(run.name(), run.version(), run.startedMillis(), address, 0);
         }
 

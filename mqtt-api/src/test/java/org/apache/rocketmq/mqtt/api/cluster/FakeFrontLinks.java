@@ -8,19 +8,19 @@ import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks;
 /** The links of a gateway without MQTT ports that has run for a while. It reports no changes by itself. */
 public final class FakeFrontLinks implements FrontLinks {
     private final List<Linked> linked = new CopyOnWriteArrayList<>();
-    private final List<Run> stopped = new CopyOnWriteArrayList<>();
+    private final List<FrontProcess> stopped = new CopyOnWriteArrayList<>();
     volatile boolean hasListeners;
     volatile long acceptingMillis = FrontCensus.TIME_TO_LINK.toMillis();
 
-    public void link(Run run, int connections) {
+    public void link(FrontProcess run, int connections) {
         linked.add(new Linked(run, "192.0.2.5", 2, connections));
     }
 
-    public void unlink(Run run) {
+    public void unlink(FrontProcess run) {
         linked.removeIf(each -> each.run().equals(run));
     }
 
-    void announceStop(Run run) {
+    void announceStop(FrontProcess run) {
         stopped.add(run);
     }
 

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.apache.rocketmq.mqtt.api.cluster.FrontWatch.Forgetting;
 import org.apache.rocketmq.mqtt.api.cluster.Fronts.Problem;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Run;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.FrontProcess;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
@@ -16,8 +16,8 @@ import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.junit.jupiter.api.Test;
 
 final class FrontWatchTest {
-    private static final Run NORTH = new Run("north", "2.0", 1_000);
-    private static final Run SOUTH = new Run("south", "2.0", 1_000);
+    private static final FrontProcess NORTH = new FrontProcess("north", "2.0", 1_000);
+    private static final FrontProcess SOUTH = new FrontProcess("south", "2.0", 1_000);
 
     private final InMemoryCluster cluster = new InMemoryCluster();
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
@@ -53,7 +53,7 @@ final class FrontWatchTest {
         }
     }
 
-    private void crash(Run run) {
+    private void crash(FrontProcess run) {
         one.links.link(run, 1);
         one.check();
         one.links.unlink(run);
@@ -97,7 +97,7 @@ final class FrontWatchTest {
         assertThat(restarted.check().items().get(0)).isEqualTo(before.items().get(0));
 
         restarted.links.link(SOUTH, 1);
-        restarted.links.link(new Run("north", "2.1", 2_000), 0);
+        restarted.links.link(new FrontProcess("north", "2.1", 2_000), 0);
         assertThat(restarted.states()).containsExactly("north running", "south running");
         assertThat(restarted.problems()).isEmpty();
     }
@@ -135,7 +135,7 @@ final class FrontWatchTest {
     void anEarlierStopDoesNotExcuseACrash() {
         one.links.announceStop(NORTH);
 
-        crash(new Run("north", "2.0", 2_000));
+        crash(new FrontProcess("north", "2.0", 2_000));
 
         assertThat(two.problems()).containsExactly("noFront", "frontLost");
     }
@@ -154,7 +154,7 @@ final class FrontWatchTest {
     @Test
     void keepsOnlyTheLatestLostFronts() {
         for (int i = 1; i <= FrontCensus.MAX_UNLINKED + 5; i++) {
-            crash(new Run("pod-" + i, "2.0", i));
+            crash(new FrontProcess("pod-" + i, "2.0", i));
         }
 
         assertThat(one.states())
@@ -166,7 +166,7 @@ final class FrontWatchTest {
 
     @Test
     void storesNoFrontOfAnEarlierRelease() {
-        one.links.link(new Run("192.0.2.5", "", 0), 1);
+        one.links.link(new FrontProcess("192.0.2.5", "", 0), 1);
 
         assertThat(two.states()).containsExactly("192.0.2.5 running");
         assertThat(stored()).isEmpty();

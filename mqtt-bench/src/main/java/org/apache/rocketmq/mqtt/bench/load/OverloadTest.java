@@ -29,7 +29,7 @@ public record OverloadTest() implements Scenario {
                 OverloadDevices devices = new OverloadDevices(servers, options)) {
             devices.connect(0, CONNECTING_AT_A_TIME);
             figures.begin();
-            Run run = new Run(devices, report, options.on("verbose"));
+            Phases run = new Phases(devices, report, options.on("verbose"));
             if (steps.isEmpty() || steps.contains("messages")) {
                 run.messages(options.number("rate"), options.number("warmup"), options.number("seconds"));
             }
@@ -41,7 +41,7 @@ public record OverloadTest() implements Scenario {
         }
     }
 
-    private record Run(OverloadDevices devices, Report report, boolean isVerbose) {
+    private record Phases(OverloadDevices devices, Report report, boolean isVerbose) {
 
         void messages(int firstRate, int warmUpSeconds, int seconds) {
             carry("warm-up", firstRate, warmUpSeconds);

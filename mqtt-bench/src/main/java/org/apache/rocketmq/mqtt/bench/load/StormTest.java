@@ -28,7 +28,7 @@ public record StormTest() implements Scenario {
                 StormFleet fleet = new StormFleet(servers, options);
                 StormBystander bystander = new StormBystander(fleet);
                 StormStates dashboard = new StormStates(fleet, "dashboard", false)) {
-            Run run = new Run(options, report, fleet, bystander, dashboard);
+            Phases run = new Phases(options, report, fleet, bystander, dashboard);
             for (int i = 0; i < phases.size() && report.ok(); i++) {
                 run.phase(phases.get(i));
                 fleet.faults().forEach(report::fault);
@@ -36,7 +36,7 @@ public record StormTest() implements Scenario {
         }
     }
 
-    private record Run(
+    private record Phases(
             Options options, Report report, StormFleet fleet, StormBystander bystander, StormStates dashboard) {
 
         void phase(String phase) throws IOException, InterruptedException {

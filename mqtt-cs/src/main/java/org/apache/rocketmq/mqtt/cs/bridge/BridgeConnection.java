@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * One connection of a bridge, from the attempt until the store has finished its messages. Event loop only; the methods
  * of the listener hand over.
  */
-final class BridgeConnection implements RemoteClient.Listener, InboundMessages.Owner {
+final class BridgeConnection implements RemoteClient.Listener, InboundMessages.BridgeSession {
     private static final Logger LOG = LoggerFactory.getLogger(BridgeConnection.class);
 
     /** A link that is cut carries no DISCONNECT. */

@@ -41,7 +41,7 @@ final class InboundMessages {
 
     private static final int MOST_BYTES = 1 << 20;
 
-    final Owner owner;
+    final BridgeSession owner;
 
     private final BridgeServices services;
     private final Bridge bridge;
@@ -60,7 +60,7 @@ final class InboundMessages {
     /** @param end completes when the message is stored or given up */
     private record Inbound(Message message, @Nullable String invalid, Runnable done, CompletableFuture<Void> end) {}
 
-    interface Owner extends SessionOwner {
+    interface BridgeSession extends SessionOwner {
         void stored();
 
         /** A message was given up, and the others go on. */
@@ -72,7 +72,11 @@ final class InboundMessages {
 
     /** @param claim of the forward's session. With it, a gateway that has lost the bridge replaces no retained message */
     InboundMessages(
-            BridgeServices services, Bridge bridge, SessionStore.Claim claim, RetainedWrites writes, Owner owner) {
+            BridgeServices services,
+            Bridge bridge,
+            SessionStore.Claim claim,
+            RetainedWrites writes,
+            BridgeSession owner) {
         this.writes = writes;
         this.services = services;
         this.bridge = bridge;

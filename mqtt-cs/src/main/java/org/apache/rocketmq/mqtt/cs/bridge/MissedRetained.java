@@ -41,7 +41,7 @@ final class MissedRetained implements RemoteClient.Listener {
     private final Forward forward;
     private final Bridge bridge;
     private final InboundMessages inbound;
-    private final InboundMessages.Owner main;
+    private final InboundMessages.BridgeSession main;
     private final RetainedWrites writes;
     private final ForwardTarget.Progress progress;
     private final Deque<Found> unread = new ArrayDeque<>();

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Run;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.FrontProcess;
 import org.apache.rocketmq.mqtt.common.internal.port.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -143,7 +143,7 @@ public final class Front implements AutoCloseable {
      * has succeeded, so that a failed start does not count as the return and planned stop of a lost front.
      */
     public void introduce(String name, String version) {
-        Run run = new Run(name, version, host.millis());
+        FrontProcess run = new FrontProcess(name, version, host.millis());
         routers.forEach((loop, router) -> host.join(CompletableFuture.runAsync(() -> router.introduce(run), loop)));
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Run;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.FrontProcess;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.cs.DrainPace;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -33,7 +33,7 @@ final class Router {
     private final Set<ClientHandler> declined = new LinkedHashSet<>();
 
     /** Null until the front has started. */
-    private @Nullable Run run;
+    private @Nullable FrontProcess run;
 
     private long ticks;
     private boolean scheduled;
@@ -54,7 +54,7 @@ final class Router {
         }
     }
 
-    void introduce(Run own) {
+    void introduce(FrontProcess own) {
         run = own;
         balancer.links().forEach(this::describeTo);
     }

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
-import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Run;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.FrontProcess;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -47,7 +47,7 @@ public sealed interface LinkFrame {
             case Data.TYPE -> new Data(in);
             case Credit.TYPE -> new Credit(in.readInt());
             case Left.TYPE -> new Left(readHandover(in), readBytes(in));
-            case About.TYPE -> new About(new Run(readName(in), readName(in), in.readLong()), in.readBoolean());
+            case About.TYPE -> new About(new FrontProcess(readName(in), readName(in), in.readLong()), in.readBoolean());
             case Refused.TYPE -> Refused.read(in);
             default -> Signal.BY_TYPE.get(type);
         };
@@ -147,7 +147,7 @@ public sealed interface LinkFrame {
     }
 
     /** A front tells who it is, and again when it begins a planned stop. */
-    record About(Run run, boolean isStopping) implements LinkFrame {
+    record About(FrontProcess run, boolean isStopping) implements LinkFrame {
         static final int TYPE = 21;
         static final int MAX_NAME = 300;
 

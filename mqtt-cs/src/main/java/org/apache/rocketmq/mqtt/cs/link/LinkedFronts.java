@@ -22,8 +22,8 @@ public final class LinkedFronts implements FrontLinks {
     private volatile Runnable listener = () -> {};
 
     // guarded by this object
-    private final Map<Entry, Run> links = new LinkedHashMap<>();
-    private final Set<Run> stopped = new LinkedHashSet<>();
+    private final Map<Entry, FrontProcess> links = new LinkedHashMap<>();
+    private final Set<FrontProcess> stopped = new LinkedHashSet<>();
     private @Nullable Long acceptingSince;
 
     /** One link; only its event loop changes it. */
@@ -35,7 +35,7 @@ public final class LinkedFronts implements FrontLinks {
             this.address = address;
         }
 
-        void identify(Run run, boolean isStopping) {
+        void identify(FrontProcess run, boolean isStopping) {
             synchronized (LinkedFronts.this) {
                 links.replace(this, run);
                 if (isStopping && stopped.add(run) && stopped.size() > MAX_STOPPED) {
@@ -61,7 +61,7 @@ public final class LinkedFronts implements FrontLinks {
 
     synchronized Entry add(String address) {
         Entry entry = new Entry(address);
-        links.put(entry, new Run(address, "", 0));
+        links.put(entry, new FrontProcess(address, "", 0));
         return entry;
     }
 
@@ -71,7 +71,7 @@ public final class LinkedFronts implements FrontLinks {
 
     @Override
     public synchronized Survey survey() {
-        Map<Run, Linked> byRun = new LinkedHashMap<>();
+        Map<FrontProcess, Linked> byRun = new LinkedHashMap<>();
         links.forEach((link, run) -> byRun.merge(
                 run,
                 new Linked(run, link.address, 1, link.streams),

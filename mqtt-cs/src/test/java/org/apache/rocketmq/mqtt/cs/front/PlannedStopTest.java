@@ -7,8 +7,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.FrontProcess;
 import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Linked;
-import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Run;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
@@ -28,12 +28,12 @@ final class PlannedStopTest extends FrontTestBase {
     void aGatewayLearnsTheNameOfAFrontAndOfItsStop() throws Exception {
         Front front = front(gateway);
         client(front);
-        assertThat(linked()).containsExactly(new Linked(new Run("127.0.0.1", "", 0), "127.0.0.1", 1, 1));
+        assertThat(linked()).containsExactly(new Linked(new FrontProcess("127.0.0.1", "", 0), "127.0.0.1", 1, 1));
 
         front.introduce("north", "2.0");
         until(() -> linked().get(0).run().isNamed());
-        Run run = linked().get(0).run();
-        assertThat(run).extracting(Run::name, Run::version).containsExactly("north", "2.0");
+        FrontProcess run = linked().get(0).run();
+        assertThat(run).extracting(FrontProcess::name, FrontProcess::version).containsExactly("north", "2.0");
         assertThat(gateway.fronts.survey().stopped()).isEmpty();
 
         front.close();

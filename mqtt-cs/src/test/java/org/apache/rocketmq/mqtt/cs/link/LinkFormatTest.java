@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Run;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.FrontProcess;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -77,7 +77,7 @@ final class LinkFormatTest {
                 Arguments.of(new LinkFrame.Credit(258), "06 00000102"),
                 Arguments.of(new LinkFrame.Left(TICKET, bytes("c000")), "07 0000000154 000000000000ea60 00000002c000"),
                 Arguments.of(
-                        new LinkFrame.About(new Run("n", "2", 258), true),
+                        new LinkFrame.About(new FrontProcess("n", "2", 258), true),
                         "15 000000016e 0000000132 0000000000000102 01"),
                 Arguments.of(
                         new LinkFrame.Refused(new RefusedConnection("", "::1", RefusalReason.LIMIT, "d")),
@@ -107,7 +107,7 @@ final class LinkFormatTest {
     @Test
     void theNameOfAFrontIsPlainText() {
         assertThat(LinkFrame.read(bytes("15 000000026e0a 00000000 0000000000000001 00")))
-                .isEqualTo(new LinkFrame.About(new Run("n?", "", 1), false));
+                .isEqualTo(new LinkFrame.About(new FrontProcess("n?", "", 1), false));
     }
 
     @Test

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param figures texts by topic, without {@link SystemTopics#FIGURES}
  */
 record RetainedFigures(RetainedStore store, Supplier<CompletionStage<Map<String, String>>> figures)
-        implements RetainedStore, RetainedOrder.Owner {
+        implements RetainedStore, RetainedOrder.OrderedStore {
     @Override
     public RetainedOrder order(RetainedStore bean, Host host) {
         return RetainedOrder.of(store, host);

@@ -42,7 +42,6 @@ import org.apache.rocketmq.mqtt.meta.client.lease.NodeNameClaim;
 import org.apache.rocketmq.mqtt.meta.client.lease.RunEnds;
 import org.apache.rocketmq.mqtt.meta.client.lease.Transport;
 import org.apache.rocketmq.mqtt.meta.client.partitions.MetaClientDirectory;
-import org.apache.rocketmq.mqtt.meta.client.partitions.MetaSessionStore;
 import org.apache.rocketmq.mqtt.meta.client.partitions.PartitionCheck;
 import org.apache.rocketmq.mqtt.meta.client.partitions.PartitionClient;
 import org.apache.rocketmq.mqtt.meta.client.partitions.PartitionRepair;
@@ -52,6 +51,7 @@ import org.apache.rocketmq.mqtt.meta.client.partitions.PartitionsInUse;
 import org.apache.rocketmq.mqtt.meta.client.partitions.RetainedOfPartitions;
 import org.apache.rocketmq.mqtt.meta.client.partitions.RoutesOfPartitions;
 import org.apache.rocketmq.mqtt.meta.client.partitions.SessionMover;
+import org.apache.rocketmq.mqtt.meta.client.partitions.SessionsOfPartitions;
 import org.apache.rocketmq.mqtt.meta.client.partitions.TenantSweep;
 import org.apache.rocketmq.mqtt.meta.client.partitions.WillsOfPartitions;
 import org.apache.rocketmq.mqtt.meta.client.routes.RouteBarrier;
@@ -101,7 +101,7 @@ public final class Metadata implements AutoCloseable {
     private final PartitionsInUse inUse;
     private final RetainedOfPartitions divided;
     private final @Nullable PartitionSweep sweep;
-    private final MetaSessionStore sessions;
+    private final SessionsOfPartitions sessions;
     private final WillStore wills;
     private final RetainedStore retained;
     private final ClientDirectory clients;
@@ -212,7 +212,7 @@ public final class Metadata implements AutoCloseable {
         this.routes = isDivided
                 ? new RoutesOfPartitions(partitions)
                 : partitions.root().routes();
-        this.sessions = new MetaSessionStore(partitions, mover, node, lease, scheduler);
+        this.sessions = new SessionsOfPartitions(partitions, mover, node, lease, scheduler);
         this.retained =
                 new SharedRetainedReads(isDivided ? divided : partitions.root().retained(), scheduler::after);
         this.clients =

@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * <p>Owns the state and the snapshots. An exception while applying an entry stops the server, because the members would
  * differ otherwise.
  */
-final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
+final class MetaStateMachine extends BaseStateMachine implements Replica.Member {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaStateMachine.class);
 

@@ -35,7 +35,7 @@ public final class Replica implements AutoCloseable {
     public static final Query MEMBERS = new Query.LoadBookmarks("\0members");
 
     /** The member to which a replica belongs. */
-    public interface Owner {
+    public interface Member {
 
         /** Null before the start, and while a snapshot replaces the state. */
         @Nullable
@@ -66,11 +66,11 @@ public final class Replica implements AutoCloseable {
     final Leadership leadership;
     final RoutePolls routePolls;
 
-    private final Owner owner;
+    private final Member owner;
     private final Host host;
     private final QueryThreads readers;
 
-    public Replica(Owner owner, Scheduler scheduler, Host host) {
+    public Replica(Member owner, Scheduler scheduler, Host host) {
         this.owner = owner;
         this.host = host;
         this.leadership = new Leadership(host);

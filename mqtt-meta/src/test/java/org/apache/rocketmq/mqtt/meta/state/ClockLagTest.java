@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The clock of the state is far behind the system clock, as after a time without a leader. */
 final class ClockLagTest {
 
-    private record Leader(MetaState state) implements Replica.Owner {
+    private record Leader(MetaState state) implements Replica.Member {
         @Override
         public long leadingTerm() {
             return 1;

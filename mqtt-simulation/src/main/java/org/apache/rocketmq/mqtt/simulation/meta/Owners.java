@@ -18,12 +18,12 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 /** Derives the owner of each session, group and duty from the committed commands, and finds writes of others. */
 final class Owners {
 
-    private record Run(String node, long incarnation) {}
+    private record Lease(String node, long incarnation) {}
 
     private final int group;
     private final BiConsumer<String, String> failures;
     private final Map<ClientId, Claim> claims = new HashMap<>();
-    private final Map<String, Run> duties = new HashMap<>();
+    private final Map<String, Lease> duties = new HashMap<>();
 
     private long epoch;
 
@@ -91,15 +91,15 @@ final class Owners {
 
     private boolean isOwnerOfDuty(Command command, ClusterState cluster) {
         if (command instanceof Command.TakeDuty take) {
-            Run taker = new Run(take.node(), take.incarnation());
-            Run before = duties.put(take.duty(), taker);
+            Lease taker = new Lease(take.node(), take.incarnation());
+            Lease before = duties.put(take.duty(), taker);
             return before == null || before.equals(taker) || !cluster.lives(before.node, before.incarnation);
         } else if (command instanceof Command.SaveOfDuty save) {
-            return new Run(save.node(), save.incarnation()).equals(duties.get(save.duty()));
+            return new Lease(save.node(), save.incarnation()).equals(duties.get(save.duty()));
         } else if (command instanceof Command.BeginTimed begin) {
-            return new Run(begin.node(), begin.incarnation()).equals(duties.get(begin.timetable()));
+            return new Lease(begin.node(), begin.incarnation()).equals(duties.get(begin.timetable()));
         } else if (command instanceof Command.ReleaseDuty release) {
-            duties.remove(release.duty(), new Run(release.node(), release.incarnation()));
+            duties.remove(release.duty(), new Lease(release.node(), release.incarnation()));
         }
         return true;
     }

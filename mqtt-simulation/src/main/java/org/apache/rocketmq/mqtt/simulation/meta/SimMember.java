@@ -25,7 +25,7 @@ import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
 import org.apache.rocketmq.mqtt.simulation.net.Sockets;
 
 /** The process of one member: connects the real state, replica and expiry to the model of the log. */
-final class SimMember implements Replica.Owner, RaftServer.StateMachine {
+final class SimMember implements Replica.Member, RaftServer.StateMachine {
 
     static final int PORT = 25_000;
 
@@ -73,7 +73,7 @@ final class SimMember implements Replica.Owner, RaftServer.StateMachine {
                     if (process.world().nanos() < closedUntil) {
                         return;
                     }
-                    Future<?> unusedAnswer = Stages.start(() -> serve(Kind.valueOf(kind), request), Runnable::run)
+                    CompletionStage<?> unusedAnswer = Stages.invoke(() -> serve(Kind.valueOf(kind), request))
                             .whenComplete((answer, fault) -> Frames.answer(channel, id, answer, fault));
                 }));
     }

@@ -17,21 +17,21 @@ public interface FrontLinks {
      * @param version empty for such a front
      * @param startedMillis by the front's clock; 0 for such a front
      */
-    record Run(String name, String version, long startedMillis) {
+    record FrontProcess(String name, String version, long startedMillis) {
         public boolean isNamed() {
             return startedMillis != 0;
         }
     }
 
     /** The links of a front to this gateway, and the clients on them. */
-    record Linked(Run run, String address, int links, int connections) {}
+    record Linked(FrontProcess run, String address, int links, int connections) {}
 
     /**
      * @param hasListeners whether MQTT clients can connect to this gateway without a front
      * @param acceptingMillis for how long this gateway has accepted links; negative if it does not
      * @param stopped the latest runs that have announced their stop; they may still be linked
      */
-    record Survey(boolean hasListeners, long acceptingMillis, List<Linked> linked, List<Run> stopped) {
+    record Survey(boolean hasListeners, long acceptingMillis, List<Linked> linked, List<FrontProcess> stopped) {
         public static final Survey NONE = new Survey(false, -1, List.of(), List.of());
     }
 }

@@ -63,7 +63,7 @@ public final class RetainedOrder {
     private volatile @Nullable Cluster cluster;
 
     /** A {@link RetainedStore} that has an order. */
-    public interface Owner {
+    public interface OrderedStore {
         /** @param bean this store, or a proxy of a plug-in for it, which must see the writes */
         RetainedOrder order(RetainedStore bean, Host host);
     }
@@ -115,7 +115,7 @@ public final class RetainedOrder {
 
     /** With the store of a plug-in, no message waits. */
     public static RetainedOrder of(RetainedStore store, Host host) {
-        return store instanceof Owner owner
+        return store instanceof OrderedStore owner
                 ? owner.order(store, host)
                 : new RetainedOrder(
                         (message, origin, precedence) -> store.put(message, origin)

@@ -44,7 +44,7 @@ public final class StoreRouteRequests implements Duties.Duty {
     private final Bookmarks bookmarks;
     private final Retry retry;
     private final Executor owner;
-    private @Nullable Run run;
+    private @Nullable Assignment run;
 
     public StoreRouteRequests(
             Store store, StoreWriter writer, RouteCopy routes, Bookmarks bookmarks, Scheduler scheduler) {
@@ -59,7 +59,7 @@ public final class StoreRouteRequests implements Duties.Duty {
     @Override
     public void begin(BooleanSupplier sure) {
         owner.execute(() -> {
-            run = new Run(sure);
+            run = new Assignment(sure);
             run.begin();
         });
     }
@@ -70,7 +70,7 @@ public final class StoreRouteRequests implements Duties.Duty {
     }
 
     /** One assignment of the duty to this gateway. */
-    private final class Run implements LightQueues.QueueListener {
+    private final class Assignment implements LightQueues.QueueListener {
 
         private final BooleanSupplier sure;
         /** By the name of their log. */
@@ -82,7 +82,7 @@ public final class StoreRouteRequests implements Duties.Duty {
         private volatile boolean isOver;
         private final Retry untilOver = retry.asLongAs(() -> !isOver);
 
-        Run(BooleanSupplier sure) {
+        Assignment(BooleanSupplier sure) {
             this.sure = sure;
         }
 

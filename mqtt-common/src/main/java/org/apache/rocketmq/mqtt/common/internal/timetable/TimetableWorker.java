@@ -62,7 +62,7 @@ public final class TimetableWorker implements Duty {
     private final Meters.Timer lateness;
     private final LogThrottle log;
     private volatile long total;
-    private volatile @Nullable Run run; // null unless this node holds the duty
+    private volatile @Nullable Assignment run; // null unless this node holds the duty
 
     @FunctionalInterface
     public interface Work {
@@ -88,7 +88,7 @@ public final class TimetableWorker implements Duty {
         this.lateness = meters.timer("mqtt_timetable_lateness", "timetable", timetable.name());
         meters.gauge("mqtt_timetable_entries", () -> run == null ? 0 : total, "timetable", timetable.name());
         timetable.listen(() -> {
-            Run present = run;
+            Assignment present = run;
             if (present != null) {
                 owner.execute(present::look);
             }
@@ -98,7 +98,7 @@ public final class TimetableWorker implements Duty {
     @Override
     public void begin(BooleanSupplier sure) {
         owner.execute(() -> {
-            Run started = new Run(sure);
+            Assignment started = new Assignment(sure);
             run = started;
             started.look();
         });
@@ -108,7 +108,7 @@ public final class TimetableWorker implements Duty {
     public CompletionStage<Void> end() {
         return Stages.start(
                 () -> {
-                    Run ending = run;
+                    Assignment ending = run;
                     run = null;
                     return ending == null ? CompletableFuture.completedStage(null) : ending.end();
                 },
@@ -122,7 +122,7 @@ public final class TimetableWorker implements Duty {
     }
 
     /** One assignment of the duty to this node. */
-    private final class Run {
+    private final class Assignment {
         private final BooleanSupplier sure;
         private final Set<String> inProgress = new HashSet<>();
         private final TimetableOrder order = new TimetableOrder();
@@ -150,7 +150,7 @@ public final class TimetableWorker implements Duty {
         /** Only the latest timer counts. */
         private long timers;
 
-        Run(BooleanSupplier sure) {
+        Assignment(BooleanSupplier sure) {
             this.sure = sure;
         }
 

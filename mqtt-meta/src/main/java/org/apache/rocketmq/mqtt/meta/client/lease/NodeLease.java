@@ -78,7 +78,7 @@ public final class NodeLease implements AutoCloseable {
     private boolean isJoining; // guarded by this
 
     /** @param revision later routes are granted only when this run has them, or has ended */
-    private record Run(long incarnation, long revision) {}
+    private record GrantedLease(long incarnation, long revision) {}
 
     /** The lease in one partition. */
     public final class InPartition {
@@ -88,7 +88,7 @@ public final class NodeLease implements AutoCloseable {
         private volatile long renewedAt;
 
         /** The last run that the partition has confirmed. */
-        private volatile Run run = new Run(RouteCopy.NO_RUN, Long.MAX_VALUE);
+        private volatile GrantedLease run = new GrantedLease(RouteCopy.NO_RUN, Long.MAX_VALUE);
 
         /** Up to which revision this node has the routes; -1 while it loads a snapshot. */
         private volatile long routeRevision = -1;
@@ -206,7 +206,7 @@ public final class NodeLease implements AutoCloseable {
     public long runWithRoutes() {
         long ofRoot = partitions[Homes.ROOT].run.incarnation();
         for (InPartition partition : partitions) {
-            Run last = partition.run;
+            GrantedLease last = partition.run;
             if (last.incarnation() != ofRoot || partition.routeRevision < last.revision()) {
                 return RouteCopy.NO_RUN;
             }
@@ -304,12 +304,12 @@ public final class NodeLease implements AutoCloseable {
         long sentAt = host.nanos();
         return partition.client.send(command).whenComplete((outcome, fault) -> {
             if (isDone(outcome)) {
-                renewed(partition, new Run(run, outcome.revision()), sentAt);
+                renewed(partition, new GrantedLease(run, outcome.revision()), sentAt);
             }
         });
     }
 
-    private void renewed(InPartition partition, Run run, long sentAt) {
+    private void renewed(InPartition partition, GrantedLease run, long sentAt) {
         synchronized (this) {
             if (run.incarnation() != incarnation) {
                 return;

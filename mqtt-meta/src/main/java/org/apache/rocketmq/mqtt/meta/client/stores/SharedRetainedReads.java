@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Lets clients that ask for the same retained messages share a read, as a fleet does for its firmware. A read must include
  * all that was put before the call, so callers that find one running share the next. Safe for any thread.
  */
-public final class SharedRetainedReads implements RetainedStore, RetainedOrder.Owner, RetainedOrder.Store {
+public final class SharedRetainedReads implements RetainedStore, RetainedOrder.OrderedStore, RetainedOrder.Store {
     /** Each read copies its page several times, so callers gather for a moment after a large one. */
     private static final int LARGE_BYTES = 256 << 10;
 

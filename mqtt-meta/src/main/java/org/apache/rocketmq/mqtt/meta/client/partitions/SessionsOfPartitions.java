@@ -47,9 +47,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Stores claims and sessions in the metadata. Safe for any thread. */
-public final class MetaSessionStore implements Sessions {
+public final class SessionsOfPartitions implements Sessions {
 
-    private static final Logger LOG = LoggerFactory.getLogger(MetaSessionStore.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SessionsOfPartitions.class);
 
     private final Partitions partitions;
     private final ClaimSender claims;
@@ -59,7 +59,7 @@ public final class MetaSessionStore implements Sessions {
     private final TakenMessages taken;
     private final List<Runnable> losses = new CopyOnWriteArrayList<>();
 
-    public MetaSessionStore(
+    public SessionsOfPartitions(
             Partitions partitions, SessionMover mover, String node, NodeLease lease, Scheduler scheduler) {
         this.lease = lease;
         this.partitions = partitions;
@@ -193,7 +193,7 @@ public final class MetaSessionStore implements Sessions {
             public CompletionStage<Set<Integer>> write(Claim claim, List<SessionChange> changes) {
                 PartitionClient partition = partitions.of(claim);
                 if (packs[partition.number()] == null) {
-                    packs[partition.number()] = new ProgressPack(partition.meta(), MetaSessionStore.this);
+                    packs[partition.number()] = new ProgressPack(partition.meta(), SessionsOfPartitions.this);
                 }
                 return packs[partition.number()].write(claim, changes);
             }
@@ -212,7 +212,7 @@ public final class MetaSessionStore implements Sessions {
     private CompletionStage<Set<Integer>> writeStep(Claim claim, List<SessionChange> all) {
         MetaOperations meta = metaOf(claim);
         if (all.stream().noneMatch(SessionChange.Subscribed.class::isInstance)) {
-            return meta.done(new Command.WriteSession(claim, all)).thenApply(MetaSessionStore::notTaken);
+            return meta.done(new Command.WriteSession(claim, all)).thenApply(SessionsOfPartitions::notTaken);
         }
         return partitions
                 .of(claim)
