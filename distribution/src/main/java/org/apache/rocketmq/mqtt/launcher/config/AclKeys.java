@@ -17,7 +17,7 @@ final class AclKeys {
     static final Key<String> DEFAULT = AUTHORIZATION
             .key("aclDefault", "deny", Syntax.oneOf("deny", "allow", "denyIfNew"))
             .describe(
-                    "Decision if no rule matches; `allow` if neither this key nor `aclFile` is set. The shipped `conf/service.conf` sets `denyIfNew`, which denies with `aclFile`, and in a new installation also with stored rules.");
+                    "Decision if no rule matches; `allow` if neither this key nor `aclFile` is set. The shipped `conf/service.conf` sets `denyIfNew`: as soon as `aclFile` is set or rules are stored, the rest is denied. Only stored rules that date from a release without `denyIfNew` still allow the rest.");
     static final Key<Boolean> HIDE_DENIALS = AUTHORIZATION
             .key("hideSubscribeDenials", "false", Syntax.flag())
             .describe(

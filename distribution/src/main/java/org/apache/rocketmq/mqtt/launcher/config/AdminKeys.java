@@ -13,7 +13,7 @@ final class AdminKeys {
             .describe("HTTP port of the console, the REST API and the monitoring pages; 0: any free port.");
     static final Key<String> ADDRESS = MONITORING
             .key("exporterAddress", "127.0.0.1", Syntax.host())
-            .describe("Address on which that port listens; if other hosts can reach it, set `adminToken` too.");
+            .describe("Address on which `exporterPort` listens; if other hosts can reach it, set `adminToken` too.");
     static final Key<String> TOKEN = MONITORING
             .secret("adminToken", Syntax.longTextOrNone(16))
             .describe("Token that `/metrics` and `/status` require, also on metadata members: `Authorization: Bearer"

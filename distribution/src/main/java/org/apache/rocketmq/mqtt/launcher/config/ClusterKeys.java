@@ -49,7 +49,7 @@ final class ClusterKeys {
     static final Key<Integer> PEER_PORT = GATEWAYS.key("csRpcPort", "7001", Syntax.number(0, 65_535))
             .describe("Port for other gateways; 0: any free port.");
     static final Key<String> PEER_BIND_ADDRESS = GATEWAYS.key("peerBindAddress", "0.0.0.0", Syntax.host())
-            .describe("Address on which that port listens, and from which this gateway connects to others.");
+            .describe("Address on which `csRpcPort` listens, and from which this gateway connects to others.");
     static final Key<Duration> META_TIMEOUT = GATEWAYS.key("metaTimeoutMs", "30000", Syntax.millis(100, 600_000))
             .describe("How long the gateway waits at start for the metadata.");
     static final Key<Duration> SWEEP_INTERVAL = GATEWAYS.key(

@@ -14,7 +14,7 @@ final class FrontKeys {
     static final Key<OptionalInt> LINK_PORT = FRONTS.key("frontLinkPort", "off", Syntax.portOrOff())
             .describe("Port of the gateway for fronts, usually 7002; see docs/operation/front.md.");
     static final Key<String> LINK_ADDRESS = FRONTS.key("frontLinkAddress", "", Syntax.hostOrNone())
-            .describe("Address on which that port listens; empty: `bindAddress`.");
+            .describe("Address on which `frontLinkPort` listens; empty: `bindAddress`.");
     static final Key<String> SECRET = FRONTS.secret("frontSecret", Syntax.longTextOrNone(16))
             .describe("Secret that all fronts and their gateways share.");
     static final Key<String> OTHER_SECRET = FRONTS.secret("otherFrontSecret", SECRET.syntax())

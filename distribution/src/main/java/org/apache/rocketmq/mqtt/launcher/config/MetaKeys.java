@@ -36,7 +36,8 @@ final class MetaKeys {
     static final Key<Integer> EXPORTER_PORT = MEMBER.key("metaExporterPort", "9091", Syntax.number(0, 65_535))
             .describe("HTTP port for `/metrics`, `/status`, `/healthz` and `/readyz` of the member; 0: any free port.");
     static final Key<String> EXPORTER_ADDRESS = MEMBER.key("metaExporterAddress", "127.0.0.1", Syntax.host())
-            .describe("Address on which that port listens; if other hosts can reach it, set `adminToken` too.");
+            .describe(
+                    "Address on which `metaExporterPort` listens; if other hosts can reach it, set `adminToken` too.");
 
     static final KeySection META_TLS_FILES = new KeySection(META, "TLS to metadata members");
     static final Key<Boolean> TLS = META_TLS_FILES
