@@ -321,7 +321,8 @@ final class BrokerFailuresTest {
                 7_000,
                 new Action.Publish(
                         WRITER, new Content(List.of("a/x/0", "a/x/1", "a/x/0", "a/x/1"), 1, Content.Option.NONE, 0)));
-        crash(9_500, 0);
+        steps.add(new ServerFault(
+                Duration.ofMillis(9_500), Target.gateway(0), ServerFault.How.CRASH, Duration.ofSeconds(20)));
         fault(9_500, BrokerFault.FAILOVER, 1_000);
         fault(14_500, BrokerFault.FAILOVER, 20);
 
