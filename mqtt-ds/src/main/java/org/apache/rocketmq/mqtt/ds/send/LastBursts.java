@@ -36,8 +36,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the bursts that ended gateways have stored at a former master, just before the end of its log. One request runs at a
- * time and owns the state.
+ * Finds the bursts that ended gateways have stored just before a log generation began. One request runs at a time and
+ * owns the state.
+ *
+ * <p>This includes a master that only seems to have restarted. Master A stores a burst and its reference, slave B takes
+ * over without the reference, and A takes over again with the log of B, perhaps before any gateway has seen B. After a
+ * real restart, a burst without a reference was not acknowledged, and its messages of QoS 1 can then arrive twice. See
+ * {@code BrokerFailuresTest#aBurstArrivesIfItsGatewayEndsAndItsFormerMasterReturnsWithoutItsReference}.
  */
 final class LastBursts {
     private static final Logger LOG = LoggerFactory.getLogger(LastBursts.class);
@@ -50,7 +55,6 @@ final class LastBursts {
     private final Cluster cluster;
     private final Broker broker;
     private final long end;
-    private final long generations;
     private final long longestBurstMillis;
     private final Set<String> livingWriters;
     private final List<Part> found = new ArrayList<>();
@@ -61,21 +65,11 @@ final class LastBursts {
     record Part(
             String burst, String uniqueKey, TopicName topic, Qos qos, Reference.Target target, long storedAtMillis) {}
 
-    /**
-     * @param end the log position at which the next generation begins
-     * @param generations how many log generations have begun since the last search was finished
-     */
-    LastBursts(
-            Cluster cluster,
-            Broker broker,
-            long end,
-            long generations,
-            Duration longestBurst,
-            Set<String> livingWriters) {
+    /** @param end the log position at which the next generation begins */
+    LastBursts(Cluster cluster, Broker broker, long end, Duration longestBurst, Set<String> livingWriters) {
         this.cluster = cluster;
         this.broker = broker;
         this.end = end;
-        this.generations = generations;
         this.longestBurstMillis = longestBurst.toMillis();
         this.livingWriters = livingWriters;
     }
@@ -153,27 +147,11 @@ final class LastBursts {
                     List<MessageExt> messages = List.copyOf(pulled.messages());
                     messages.forEach(reader);
                     boolean goesOn = !messages.isEmpty()
-                            && isRecent(messages.get(0).getStoreTimestamp())
-                            && isOfFormerMaster(messages.get(0));
+                            && isRecent(messages.get(0).getStoreTimestamp());
                     return pulled.next() > from && pulled.next() < to
                             ? read(queue, pulled.next(), to, reader).thenApply(rest -> goesOn)
                             : CompletableFuture.completedStage(goesOn);
                 });
-    }
-
-    /**
-     * Whether another server may have been the master since the message was stored. After a mere restart, a burst
-     * without a reference was not acknowledged. Its publishers send it again, so a reference would repeat it.
-     *
-     * <p>The master's address tells a restart from a failover only for one generation. Master A stores a burst and its
-     * reference, slave B takes over without the reference, and A takes over again with the log of B. The address is
-     * the same, but the reference is lost. See
-     * {@code BrokerFailuresTest#aBurstArrivesIfItsGatewayEndsAndItsFormerMasterReturnsWithoutItsReference}.
-     */
-    private boolean isOfFormerMaster(MessageExt stored) {
-        return broker.hasController()
-                || generations > 1
-                || !stored.getStoreHost().equals(cluster.calls().resolvedMaster(broker));
     }
 
     private void noteEntry(MessageExt stored) {
@@ -188,8 +166,7 @@ final class LastBursts {
         String burst = Reference.idIn(stored);
         if (burst == null
                 || MessageCodec.isCopy(stored)
-                || BurstIds.isOfAny(burst, livingWriters)
-                || !isOfFormerMaster(stored)) {
+                || BurstIds.isOfAny(burst, livingWriters)) {
             return;
         }
         Message message = MessageCodec.decode(stored);

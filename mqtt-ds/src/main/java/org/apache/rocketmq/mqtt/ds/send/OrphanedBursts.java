@@ -119,7 +119,7 @@ public final class OrphanedBursts implements Duties.Duty {
                     && (last == null || last.generation != generation || !living.containsAll(last.livingWriters))) {
                 return Stages.inTurn(
                                 broker.startsOfGenerationsAfter(done),
-                                start -> restoreBefore(start, broker, generation - done, living))
+                                start -> restoreBefore(start, broker, living))
                         .thenRun(() -> searches.put(broker, new Search(generation, living, since)));
             }
             return acknowledgesAtSlave || now - since > PATIENCE_NANOS
@@ -128,12 +128,11 @@ public final class OrphanedBursts implements Duties.Duty {
         }
     }
 
-    private CompletionStage<Void> restoreBefore(long position, Broker broker, long generations, Set<String> living) {
+    private CompletionStage<Void> restoreBefore(long position, Broker broker, Set<String> living) {
         LastBursts last = new LastBursts(
                 senders.cluster(),
                 broker,
                 position,
-                generations,
                 senders.settings().storeTimeout(),
                 living);
         return last.find(directories.parents(), senders.settings()::dispatchTopicFor)
