@@ -43,11 +43,14 @@ final class BrokerHealth implements BrokerListener {
     public void onAvailable(Broker broker) {
         if (topics.isReadOnly(broker)) { // it also looks so while only its slaves are up
             topics.refresh();
+        } else {
+            topics.onReturn(broker);
         }
     }
 
     @Override
     public void onLoss(Broker broker) {
+        topics.onReturn(broker); // the broker has a new master, perhaps before any poll has missed the old master
         if (broker.beganGenerationWithLoss()) {
             lostAtNanos.put(broker, nanoClock.getAsLong());
         }

@@ -418,6 +418,32 @@ public final class TopicDirectory {
     }
 
     /**
+     * Looks up again the topics that have no writable queue at a broker that has returned. A send to the broker failed,
+     * and its topic was looked up while the name server did not list the broker. The other topics still have their
+     * queues there. Until the next refresh, two topics of one device would use two brokers, and lose their order.
+     */
+    public void onReturn(Broker broker) {
+        topics.keySet().forEach(topic -> findQueuesAt(broker, topic, LOOKUPS_OF_NEW_TOPIC));
+    }
+
+    /** The look-up fails if the broker answers already, and has not yet registered with the name server. */
+    private void findQueuesAt(Broker broker, String topic, int lookups) {
+        TopicQueues known = topics.get(topic);
+        if (lookups == 0 || known == null || known.queueAt(broker, 0) != null) {
+            return;
+        }
+        CompletionStage<Void> unused = cluster.routes()
+                .queues(topic)
+                .thenAccept(found -> found.ifPresent(queues -> topics.replace(topic, known, queues)))
+                .exceptionallyCompose(fault -> {
+                    LOG.debug("topic={} cannot be looked up: {}", topic, fault.toString());
+                    return cluster.host()
+                            .delay(Duration.ofMillis(LOOKUP_PAUSE_MILLIS))
+                            .thenRun(() -> findQueuesAt(broker, topic, lookups - 1));
+                });
+    }
+
+    /**
      * Looks all topics up again, and creates those of gateways on a broker that joins. False while it lacks one of these: that
      * topic would move later than the others.
      */

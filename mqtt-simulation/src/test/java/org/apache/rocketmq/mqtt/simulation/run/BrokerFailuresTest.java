@@ -383,6 +383,21 @@ final class BrokerFailuresTest {
         assertNothingExcused(run(Replication.NONE, 2), "repeated");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void allTopicsOfADeviceReturnToARestartedBrokerTogether(int broker) {
+        at(6_200, new Action.Subscribe(READER, "b/x/#", 2, List.of()));
+        at(6_500, new Action.Publish(WRITER, Content.of("b/x/0", 1)));
+        // The send fails, so the gateway looks the topic "a" up while the broker is down.
+        fault(7_000, broker, BrokerFault.SLOW_SENDS, 500);
+        at(7_100, new Action.Publish(WRITER, Content.of("a/x/0", 1)));
+        fault(7_200, broker, BrokerFault.RESTART, 800);
+        List<String> alternating = List.of("a/x/0", "b/x/0", "a/x/0", "b/x/0", "a/x/0", "b/x/0");
+        at(14_500, new Action.Publish(WRITER, new Content(alternating, 1, Content.Option.NONE, 0)));
+
+        assertNothingExcused(runByDevice(), "out-of-order");
+    }
+
     private static void assertNothingExcused(Outcome outcome, String kind) {
         assertThat(outcome.findings()).isEmpty();
         assertThat(outcome.counts().keySet())
@@ -410,7 +425,16 @@ final class BrokerFailuresTest {
     }
 
     private void fault(long millis, BrokerFault how, long lasts) {
-        steps.add(new StorageFault(Duration.ofMillis(millis), Target.master(0), how, Duration.ofMillis(lasts)));
+        fault(millis, 0, how, lasts);
+    }
+
+    private void fault(long millis, int broker, BrokerFault how, long lasts) {
+        steps.add(new StorageFault(Duration.ofMillis(millis), Target.master(broker), how, Duration.ofMillis(lasts)));
+    }
+
+    private Outcome runByDevice() {
+        List<BrokerSetup> brokers = Collections.nCopies(2, BrokerSetup.plain(Flavour.V5));
+        return Run.of(new Plan<>(1, new Variant(brokers, new TreeMap<>(Map.of("brokerBy", "device"))), steps));
     }
 
     private Outcome run(Replication replication, int brokers) {
