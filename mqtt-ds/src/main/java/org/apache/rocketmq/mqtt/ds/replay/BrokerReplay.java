@@ -116,6 +116,11 @@ final class BrokerReplay {
         return scan == null;
     }
 
+    /** Whether old messages may still come, from the scan or from a tail that has just begun. */
+    boolean hasBacklog() {
+        return scan != null || (tail != null && tail.hasBacklog());
+    }
+
     @Nullable
     String problem() {
         return scan == null && tail != null ? tail.problem() : problem;

@@ -39,6 +39,10 @@ final class LogTail {
     private long start;
 
     private long reached;
+
+    /** The log position behind the messages that the queues had when the tail began; -1 until these are read. */
+    private long backlogEnd = -1;
+
     private boolean isBusy;
     private boolean hasNews;
     private int failures;
@@ -61,6 +65,11 @@ final class LogTail {
     /** The readers were given all messages before this log position, and get those behind it. */
     long reached() {
         return reached;
+    }
+
+    /** A tail begins near the end of the queues, so its first messages can be old ones. */
+    boolean hasBacklog() {
+        return backlogEnd < 0 || reached < backlogEnd;
     }
 
     @Nullable
@@ -109,6 +118,9 @@ final class LogTail {
         problem = fault == null ? null : GatewayException.plainText(fault);
         if (fault != null || scan.isOutdated()) {
             context.after(ReplayContext.RETRIES.pauseMillis(failures++), this::round);
+            if (hasBacklog()) {
+                allReaders().forEach(BrokerReplay::newAdded); // other brokers need not wait for this one
+            }
             return;
         }
         failures = 0;
@@ -136,8 +148,16 @@ final class LogTail {
                 });
             }
         }
+        boolean hadBacklog = hasBacklog();
+        if (backlogEnd < 0 && scan.queues().stream().allMatch(queue -> queue.backlog() <= queue.added)) {
+            backlogEnd = scan.horizon();
+        }
         reached = Math.max(reached, scan.reached());
-        served.forEach(BrokerReplay::newAdded);
+        (hadBacklog && !hasBacklog() ? allReaders() : served).forEach(BrokerReplay::newAdded);
+    }
+
+    private List<BrokerReplay> allReaders() {
+        return readers.values().stream().flatMap(List::stream).toList();
     }
 
     private void awaitNews() {

@@ -116,7 +116,7 @@ final class TopicReplay {
         long unreadMillis = Long.MAX_VALUE;
         for (BrokerReplay each : brokers.values()) {
             LogEntry first = each.peek();
-            if (first == null && !each.isLive() && each.problem() == null) {
+            if (first == null && each.hasBacklog() && each.problem() == null) {
                 unreadMillis = Math.min(unreadMillis, each.nextMillis());
             }
             if (first != null && first.stored().storedAtMillis() < millis) {

@@ -398,6 +398,20 @@ final class BrokerFailuresTest {
         assertNothingExcused(runByDevice(), "out-of-order");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aReplayKeepsTheOrderOfATopicThatHasMoved(int broker) {
+        // The first broker has more messages than the replay reads before it joins the tail.
+        at(
+                6_500,
+                new Action.Publish(WRITER, new Content(Collections.nCopies(100, "a/x/0"), 1, Content.Option.NONE, 0)));
+        fault(8_000, broker, BrokerFault.DISK_FULL, 2_500);
+        at(9_000, new Action.Publish(WRITER, Content.of("a/x/0", 1)));
+        at(20_000, new Action.Subscribe(client("replay", 2), "$s/earliest/a/x/#", 1, List.of()));
+
+        assertNothingExcused(run(Replication.NONE, 2), "out-of-order");
+    }
+
     private static void assertNothingExcused(Outcome outcome, String kind) {
         assertThat(outcome.findings()).isEmpty();
         assertThat(outcome.counts().keySet())
