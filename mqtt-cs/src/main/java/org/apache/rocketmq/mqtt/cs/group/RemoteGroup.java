@@ -81,7 +81,7 @@ final class RemoteGroup implements GroupConnection {
         /** Completes when the member has got all messages so far. Only its steps, one after another, use the next field. */
         CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
 
-        /** A message that could not be read, and all later ones: they go back to the group in their order. */
+        /** A message that could not be read, and those that must follow it: they go back to the group in their order. */
         List<Answer> unread = new ArrayList<>(0);
 
         RemoteMember(long number, GroupMember member, OrderBy order, Runnable onJoined, MessageCache cache) {
@@ -256,7 +256,7 @@ final class RemoteGroup implements GroupConnection {
             remote.last = remote.last
                     .thenCombine(found, (before, stored) -> stored)
                     .handle((stored, fault) -> {
-                        if (fault == null && remote.unread.isEmpty()) {
+                        if (fault == null && !followsUnread(remote, entry)) {
                             read(remote, entry, source, stored);
                         } else {
                             remote.messages.release(source);
@@ -268,6 +268,16 @@ final class RemoteGroup implements GroupConnection {
                         return null;
                     });
         }
+    }
+
+    /**
+     * Whether a message must go back behind one that could not be read. A queue gives its next messages to the other
+     * consumers meanwhile, and one of them then gets the returned messages after newer ones. So a broker that cannot be
+     * read must not make the messages of other brokers go back.
+     */
+    private boolean followsUnread(RemoteMember remote, Entry entry) {
+        return remote.unread.stream()
+                .anyMatch(unread -> !name.isQueue() || unread.entry().broker().equals(entry.broker()));
     }
 
     private void giveBack(RemoteMember remote) {

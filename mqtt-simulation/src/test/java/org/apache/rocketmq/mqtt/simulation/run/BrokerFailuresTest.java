@@ -412,6 +412,30 @@ final class BrokerFailuresTest {
         assertNothingExcused(run(Replication.NONE, 2), "out-of-order");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void anUnreadableMessageOfAQueueChangesNoOrderAtAnotherBroker(int broker) {
+        for (int gateway = 1; gateway < 3; gateway++) {
+            Profile consumer = Profile.of("q" + gateway, Profile.Protocol.AMQP, gateway, 0);
+            at(5_000 + 500 * gateway, new Action.Subscribe(consumer, "$share/q/a/#", 1, List.of()));
+        }
+        // Gateway 1 holds the queue. Gateway 2 must read a large message itself, and does not reach its broker.
+        steps.add(new NetworkFault(
+                Duration.ofSeconds(7),
+                Target.gateway(2),
+                List.of(Target.master(broker)),
+                NetworkFault.How.PARTITION,
+                Duration.ofSeconds(5)));
+        Content large = new Content(List.of(broker == 0 ? "a/x/0" : "a/y/0"), 1, Content.Option.PADDING, 80_000);
+        at(7_100, new Action.Publish(client("first", 0), large));
+        at(7_150, new Action.Publish(client("second", 0), large));
+        for (long millis = 7_200; millis < 12_000; millis += 200) {
+            at(millis, new Action.Publish(WRITER, Content.of(broker == 0 ? "a/y/0" : "a/x/0", 1)));
+        }
+
+        assertNothingExcused(runByDevice(), "queue-out-of-order");
+    }
+
     private static void assertNothingExcused(Outcome outcome, String kind) {
         assertThat(outcome.findings()).isEmpty();
         assertThat(outcome.counts().keySet())
