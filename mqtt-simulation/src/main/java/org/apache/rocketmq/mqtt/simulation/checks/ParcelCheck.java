@@ -108,9 +108,20 @@ record ParcelCheck(History history, Excuses excuses, Verdict verdict) {
                 second.isRedelivered() && first.connection().ended < second.at(),
                 () -> storedTwice(parcel, second)
                         .or(() -> Excuse.GATEWAY_AWAY.when(faults().hitCluster(parcel.sent, second.at())))
-                        .or(() ->
-                                Excuse.PATH_BROKEN.when(faults().hitPath(first.connection(), first.at(), second.at()))),
+                        .or(() -> Excuse.PATH_BROKEN.when(faults().hitPath(first.connection(), first.at(), second.at())
+                                || wasHeldUp(second, first))),
                 () -> parcel + " " + second + ", although it " + first);
+    }
+
+    /**
+     * The gateway sent the parcel into a broken path, closed that connection, and gave the parcel to another consumer
+     * with {@code redelivered}. When the path healed, the earlier copy arrived too.
+     */
+    private boolean wasHeldUp(Arrival late, Arrival repeat) {
+        return repeat.isRedelivered()
+                && late.connection() != repeat.connection()
+                && late.connection().opened < repeat.at()
+                && faults().hitPath(late.connection(), repeat.at(), repeat.at());
     }
 
     private Optional<Excuse> storedTwice(Parcel parcel, Arrival second) {

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.simulation.history.Connection.End;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Parcel;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Receipt;
 import org.apache.rocketmq.mqtt.simulation.history.Request;
@@ -392,6 +393,24 @@ class MessageChecksTest {
         assertThat(story.findings()).isEmpty();
         message.rejected = false;
         assertThat(story.findings()).containsExactly("false-dead-letter");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, 0", "true, false, 1", "false, true, 1"})
+    void allowsAParcelToArriveAfterItsRedeliveryOnlyOnABrokenPath(boolean isCut, boolean isRedelivered, int findings) {
+        Connection late = story.connect(Profile.of("parcels1", Profile.Protocol.AMQP, 1, 0));
+        Connection other = story.connect(Profile.of("parcels2", Profile.Protocol.AMQP, 2, 0));
+        Parcel parcel = story.history.newParcel(Parcel.Way.DIRECT, other);
+        parcel.sent = story.history.now();
+        if (isCut) {
+            story.fault(Disturbance.Kind.CLIENTS_CUT, 1, 23);
+        }
+        story.pass(20);
+        parcel.arrivals.add(new Parcel.Arrival(Parcel.SPARE, isRedelivered, other, story.history.now()));
+        story.pass(3);
+        parcel.arrivals.add(new Parcel.Arrival(Parcel.SPARE, false, late, story.history.now()));
+
+        assertThat(story.findings()).filteredOn("parcel-repeated"::equals).hasSize(findings);
     }
 
     @Test
