@@ -250,7 +250,7 @@ final class MergingReader {
             return;
         }
 
-        TopicPuller reading = puller == null ? open(at) : puller;
+        TopicPuller reading = puller == null || puller.readsAnotherServer() ? open(at) : puller;
         puller = reading;
         List<Pulled> batch = reading.take();
         if (batch.isEmpty()) {

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.ReadSource;
 import org.apache.rocketmq.mqtt.ds.broker.pull.LogMerge;
 
 /**
@@ -16,13 +17,14 @@ import org.apache.rocketmq.mqtt.ds.broker.pull.LogMerge;
  * its queues in the order of its log. One request tells the ends of all queues, for all messages seen so far. A message
  * that directly follows the last one in the log needs no such proof.
  *
- * <p>Owned by a {@link MergingReader}, which drops it after a failure.
+ * <p>Owned by a {@link MergingReader}, which drops it after a failure, and when another server is read.
  */
 final class TopicPuller {
 
     private final List<PulledQueue> queues;
     private final LogMerge<PulledQueue> merge;
     private final ShardContext context;
+    private final ReadSource server;
     private boolean isAskingForEnds;
     private volatile long otherQueues; // with messages, as the broker has told last
     private long behindLast = -1; // commit-log offset at which the last message that was taken ends
@@ -34,6 +36,17 @@ final class TopicPuller {
         this.queues = queues;
         this.merge = new LogMerge<>(queues);
         this.context = context;
+        this.server = queues.get(0).address.broker().readSource();
+    }
+
+    /**
+     * Whether new requests would go to another server than the first ones, so that their answers prove nothing. A pull is
+     * held at the master, and the gateway then changes to a slave that is behind. The held pull brings a new message. The
+     * slave lacks an earlier message of another queue, and reports that queue as complete. The new message would
+     * overtake the earlier message.
+     */
+    boolean readsAnotherServer() {
+        return !server.equals(queues.get(0).address.broker().readSource());
     }
 
     /**

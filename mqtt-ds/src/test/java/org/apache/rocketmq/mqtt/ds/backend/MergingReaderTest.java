@@ -430,6 +430,33 @@ final class MergingReaderTest {
     }
 
     @Test
+    void doesNotTrustTheEndsOfASlaveForAMessageOfTheMaster() {
+        Brokers.addSlave(broker, "127.0.0.1:2");
+        startThree();
+        addUnnoticed(1, "a");
+        addUnnoticed(0, "b");
+        Brokers.leaveOut(broker);
+        MessageExt first = three.get(1).messages.remove(0); // the slave has neither message yet
+        MessageExt second = queue.messages.remove(0);
+
+        queue.held.remove().complete(new PullResponse(PullResponse.Outcome.FOUND, List.of(second), 1, 0, 1));
+        answerEnds();
+        assertThat(handled).isEmpty();
+
+        three.get(1).messages.add(first);
+        queue.messages.add(second);
+        queue.wake();
+        answerEnds();
+        assertThat(handled).containsExactly("a", "b");
+    }
+
+    private void answerEnds() {
+        for (int i = 0; i < askedEnds.size(); i++) {
+            askedEnds.get(i).complete(FakeConsumeQueue.endsOf(three));
+        }
+    }
+
+    @Test
     void asksForNoEndsWhileNothingIsBetweenTheMessagesInTheLog() {
         startThree();
         queue.store("a");
