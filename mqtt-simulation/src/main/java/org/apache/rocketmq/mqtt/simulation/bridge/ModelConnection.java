@@ -142,8 +142,10 @@ final class ModelConnection implements RemoteClient.Connection {
     @Override
     public CompletionStage<Optional<String>> publish(Message message) {
         CompletableFuture<Optional<String>> refusal = new CompletableFuture<>();
+        long left = server.network.world().nanos();
         toServer(() -> {
-            server.publish(this, message);
+            server.publish(
+                    this, message, Duration.ofNanos(server.network.world().nanos() - left));
             toClient(() -> refusal.complete(Optional.empty()));
         });
         if (message.qos() == Qos.AT_MOST_ONCE && !message.retain() && !hasEnded) {

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.bridge;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.state.Bridge;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -27,7 +29,7 @@ public final class OtherServer {
     private final Map<ClientId, Session> sessions = new LinkedHashMap<>();
     private final Map<TopicName, Message> retained = new LinkedHashMap<>();
     private SimProcess process;
-    private Consumer<Message> onPublished = message -> {};
+    private BiConsumer<Message, Duration> onPublished = (message, inTransit) -> {};
     private Consumer<Message> onAcknowledged = message -> {};
 
     private static final class Session {
@@ -49,8 +51,8 @@ public final class OtherServer {
                 ModelConnection.open(this, gateway, bridge, listener, purpose == RemoteClient.Purpose.RETAINED);
     }
 
-    /** Reports the messages that clients publish, and those that they acknowledge. */
-    public void observe(Consumer<Message> published, Consumer<Message> acknowledged) {
+    /** Reports the messages that clients publish, with their time in the network, and those that they acknowledge. */
+    public void observe(BiConsumer<Message, Duration> published, Consumer<Message> acknowledged) {
         onPublished = published;
         onAcknowledged = acknowledged;
     }
@@ -116,8 +118,8 @@ public final class OtherServer {
         bridge.former().forEach(session.subscriptions::remove);
     }
 
-    void publish(ModelConnection connection, Message message) {
-        onPublished.accept(message);
+    void publish(ModelConnection connection, Message message, Duration inTransit) {
+        onPublished.accept(message, inTransit);
         route(message, connection.bridge.clientId());
     }
 

@@ -67,7 +67,7 @@ record SubscriptionCheck(History history, Excuses excuses, Verdict verdict) {
                 && delivery.connection.reads(delivery.at, delivery.at)) {
             verdict.check(
                     "expired",
-                    delivery.at < expired,
+                    delivery.left < expired,
                     () -> excuses.causes()
                             .clocks(message.sent, delivery.at)
                             .or(() -> excuses.delays().heldUp(delivery)),

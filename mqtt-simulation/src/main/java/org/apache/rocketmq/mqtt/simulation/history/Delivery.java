@@ -9,6 +9,9 @@ public final class Delivery {
     public final Connection connection;
     public final int qos;
     public final long at;
+    /** When it left the gateway. Known only for a bridge; otherwise the time of the arrival. */
+    public long left;
+
     public int packetId;
     public int subscriptionId;
     public boolean dup;
@@ -24,6 +27,7 @@ public final class Delivery {
         this.connection = connection;
         this.qos = qos;
         this.at = at;
+        this.left = at;
     }
     /** Whether a gateway has certainly read the acknowledgement. */
     public boolean isConfirmed() {

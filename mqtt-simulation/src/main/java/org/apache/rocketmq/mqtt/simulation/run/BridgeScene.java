@@ -118,7 +118,7 @@ final class BridgeScene {
         }
     }
 
-    private void arrived(Message outbound) {
+    private void arrived(Message outbound, Duration inTransit) {
         if (outbound.topic().equals(INBOUND)) {
             findings.add(new Finding("bridge-loop", outbound.payload().utf8() + " came back to the other server."));
         }
@@ -129,7 +129,7 @@ final class BridgeScene {
                 .filter(message -> !hadOutage || message.deliveries.stream().noneMatch(member.subscription::explains))
                 .ifPresent(message -> {
                     world.note("the bridge sends m" + message.number + ";");
-                    member.receive(message, Duration.ZERO);
+                    member.receive(message, Duration.ZERO).left -= inTransit.toNanos();
                 });
     }
 

@@ -69,11 +69,12 @@ final class ForwardMember {
         subscription.connection.failedAt = Math.min(subscription.connection.failedAt, history.now());
     }
 
-    void receive(Message message, Duration untilAnswer) {
+    Delivery receive(Message message, Duration untilAnswer) {
         Delivery delivery = new Delivery(message, subscription.connection, Math.min(message.qos, 1), history.now());
         delivery.acknowledged = history.now() + untilAnswer.toNanos();
         subscription.connection.heard = history.now();
         subscription.connection.heardByGateway = subscription.connection.heard;
         subscription.session.add(delivery);
+        return delivery;
     }
 }

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class BridgeStoriesTest {
@@ -47,6 +48,22 @@ final class BridgeStoriesTest {
         AddBridge.Outage cut =
                 new AddBridge.Outage(Duration.ofSeconds(20), AddBridge.How.LINK_CUT, Duration.ofMinutes(10));
         assertCarriesAll(new AddBridge(Plans.BEGIN, Duration.ZERO, List.of(cut)), List.of());
+    }
+
+    /** A cut link holds the message after it has left the gateway. Without a server, the gateway holds and drops it. */
+    @ParameterizedTest
+    @CsvSource({"LINK_CUT, true", "SERVER_KILLED, false"})
+    void anExpiredMessageArrivesOnlyIfItHasLeftInTime(AddBridge.How how, boolean arrives) {
+        AddBridge.Outage outage = new AddBridge.Outage(Duration.ofSeconds(5), how, Duration.ofSeconds(20));
+        Content expiring = new Content(List.of("a/x/0"), 1, Content.Option.EXPIRY, 4);
+        List<Step> steps = List.of(
+                new AddBridge(Plans.BEGIN, Duration.ZERO, List.of(outage)),
+                new ClientStep(Plans.BEGIN.plusSeconds(6), new Action.Publish(WRITER, expiring)));
+
+        Outcome outcome = Run.of(new Plan<>(1, Variant.plain(), steps));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts().containsKey("expired judged")).isEqualTo(arrives);
     }
 
     @ParameterizedTest
