@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.LeaseNotices;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -42,7 +43,22 @@ public record FeedLeaseNotices(
 
     @Override
     public void startReading() {
-        cluster.answering().forEach(own::readFeedAt);
+        cluster.answering().forEach(broker -> own.readFeedAt(broker, this::receiveEndedRuns));
+    }
+
+    /**
+     * The end of a lease must not wait for its place in the feed. A gateway loses the metadata, its lease ends, and the
+     * others then agree on the boundary of a broker. The feed now hands over nothing until the gateway has read that
+     * boundary from the metadata, so the gateway would keep its clients for as long as it is cut off.
+     */
+    private void receiveEndedRuns(Payload stored) {
+        arrivals.receive(
+                "feed",
+                () -> new MessageNotices(
+                        0,
+                        protocol.fromStored(stored).notices().stream()
+                                .filter(notice -> notice.endedRun() != null)
+                                .toList()));
     }
 
     @Override

@@ -94,6 +94,10 @@ final class Feed {
     private long generation;
     private long lastEntry = -1;
     private int failures;
+    /** The offset at which {@link #preview} continues, if the feed has not passed it. */
+    private long previewOffset;
+
+    private boolean isPreviewing;
     /** Pulls for the next entries, while the feed is behind. */
     private final ArrayDeque<Pull> ahead = new ArrayDeque<>();
 
@@ -207,6 +211,35 @@ final class Feed {
         });
     }
 
+    /**
+     * Shows the entries that are not yet handed over, while they may wait for the broker's boundary. The listener still
+     * gets them later. The caller repeats the call to see newer entries, and after a failure.
+     */
+    void preview(Consumer<MessageExt> viewer) {
+        owner.execute(() -> {
+            if (isPreviewing || isClosed || offset < 0 || !broker.mayGetBoundary()) {
+                return;
+            }
+            isPreviewing = true;
+            CompletionStage<?> unused = Stages.invoke(
+                            () -> calls.pullLatest(queue, Math.max(offset, previewOffset), MOST_PER_PULL, 0))
+                    .whenCompleteAsync((pulled, fault) -> onPreview(pulled, fault, viewer), owner);
+        });
+    }
+
+    private void onPreview(PullResponse pulled, @Nullable Throwable fault, Consumer<MessageExt> viewer) {
+        isPreviewing = false;
+        if (fault != null) {
+            LOG.debug("queue={} preview failed: {}", queue, fault.toString());
+            return;
+        }
+        previewOffset = pulled.next();
+        pulled.messages().forEach(viewer);
+        if (!pulled.messages().isEmpty() && pulled.next() < pulled.max()) {
+            preview(viewer);
+        }
+    }
+
     /** Begins a wait. Returns the step that ends it, unless the feed has gone on before. */
     private Runnable waitIn(Phase waiting, Runnable then) {
         phase = waiting;
@@ -239,6 +272,7 @@ final class Feed {
      */
     private void locate() {
         offset = -1;
+        previewOffset = 0;
         ahead.clear();
         generation = broker.logGeneration();
         long from = Math.max(start.getAsLong(), lastEntry + 1);

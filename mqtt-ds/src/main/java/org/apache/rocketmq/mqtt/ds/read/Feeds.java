@@ -135,20 +135,37 @@ final class Feeds implements Feed.Listener {
             if (MessageCodec.isCopy(
                     stored)) { // its offsets are those of the original, and a broker may have dropped it
                 MessageCodec.queueOffsets(stored).forEach((queue, offset) -> readers.check(queue, feed.broker()));
-            } else if (name.value().equals(stored.getProperty(MessageProperties.DISPATCH_LIST))) {
-                // An entry for the feed alone has notices. They count only from the gateways' own topic: any service
-                // can name a feed, and notices concern the queues of all tenants.
-                Message notices = noticeTopic.equals(stored.getTopic()) && !OffsetFillers.isFiller(stored)
-                        ? MessageCodec.decode(stored)
-                        : null;
-                if (notices != null) {
-                    onNotices.accept(notices.payload());
-                }
+            } else if (isOnlyInFeed(stored)) {
+                passNotices(stored, onNotices);
             } else if (feed.broker().countsEntriesOf(stored)) {
                 announce(stored, feed.broker(), shown, byReader);
             }
         }
         byReader.forEach((reader, own) -> reader.onFed(own, generation));
+    }
+
+    /** See {@link Feed#preview}. */
+    void previewNotices(Broker broker, Consumer<Payload> receiver) {
+        at(broker).preview(stored -> {
+            if (!MessageCodec.isCopy(stored) && isOnlyInFeed(stored)) {
+                passNotices(stored, receiver);
+            }
+        });
+    }
+
+    private boolean isOnlyInFeed(MessageExt stored) {
+        return name.value().equals(stored.getProperty(MessageProperties.DISPATCH_LIST));
+    }
+
+    private void passNotices(MessageExt stored, Consumer<Payload> receiver) {
+        // An entry for the feed alone has notices. They count only from the gateways' own topic: any service can name a
+        // feed, and notices concern the queues of all tenants.
+        Message notices = noticeTopic.equals(stored.getTopic()) && !OffsetFillers.isFiller(stored)
+                ? MessageCodec.decode(stored)
+                : null;
+        if (notices != null) {
+            receiver.accept(notices.payload());
+        }
     }
 
     private FedBuckets bucketsAt(Broker broker, long generation, @Nullable Boundary boundary) {

@@ -583,9 +583,13 @@ public final class SubscribedQueues
         feeds.onNotices(receiver);
     }
 
-    /** Reads the feed at a broker from now on, also without a subscriber. */
-    public void readFeedAt(Broker broker) {
-        feeds.at(broker);
+    /**
+     * Reads the feed at a broker from now on, also without a subscriber.
+     *
+     * @param preview gets the stored notices that may wait for the broker's boundary, ahead of their order
+     */
+    public void readFeedAt(Broker broker, Consumer<Payload> preview) {
+        feeds.previewNotices(broker, preview);
     }
 
     /** @param listener runs when a broker has deleted entries of a feed that were not read */

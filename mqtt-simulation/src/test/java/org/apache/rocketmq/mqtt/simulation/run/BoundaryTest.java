@@ -189,6 +189,24 @@ final class BoundaryTest {
         assertThat(run(List.of(BROKER)).counts().get(IN_BUCKETS)).isPositive();
     }
 
+    /** The notice of the end of its lease is in its feed, behind more entries than one pull returns. */
+    @Test
+    void aGatewayThatIsCutOffMeanwhileClosesItsClients() {
+        publish(9_000, 13_000, 100, 1);
+        steps.add(new NetworkFault(
+                Duration.ofSeconds(9),
+                Target.gateway(1),
+                List.of(Target.MEMBERS, Target.gateway(0), Target.gateway(2)),
+                NetworkFault.How.PARTITION,
+                Duration.ofSeconds(40)));
+        useUpNames(11_000);
+
+        run(List.of(BROKER));
+
+        assertThat(log.stream().takeWhile(line -> !line.contains("healed: Disturbance[kind=META_CUT")))
+                .anyMatch(line -> line.contains("report that its lease has ended"));
+    }
+
     @Test
     void aGatewayIsKilledMeanwhile() {
         publish(9_000, 18_000, 300, 2);

@@ -13,7 +13,10 @@ public interface LeaseNotices {
     /** @param onEnded gets each run of this gateway that another one reports as ended, also a run of long ago */
     void listen(LongConsumer onEnded);
 
-    /** Begins to read the notices for this gateway, unless it does so already. A gateway without subscribers does not. */
+    /**
+     * Looks for the notices for this gateway, which a gateway without subscribers does not read otherwise. To be repeated
+     * while the lease is in doubt.
+     */
     void startReading();
 
     /** Whether a broker answers. */
