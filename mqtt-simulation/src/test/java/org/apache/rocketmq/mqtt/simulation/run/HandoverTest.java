@@ -486,6 +486,27 @@ final class HandoverTest {
                 .hasSize(held);
     }
 
+    /** Its request to join has waited for half a minute, and the next renewal is due only 8 s after the cut. */
+    @Test
+    void aGatewayThatWasCutOffAcceptsClientsSoonAfterItsReturn() {
+        Duration returns = Duration.ofSeconds(67);
+
+        Outcome outcome = run(
+                new Variant(Variant.plain().brokers(), new TreeMap<>(Map.of("nodeLeaseMs", "25000"))),
+                Profile.of("reader", Profile.Protocol.MQTT5, 1, 0),
+                new NetworkFault(
+                        FAULT_AT,
+                        Target.gateway(0),
+                        List.of(Target.MEMBERS),
+                        NetworkFault.How.PARTITION,
+                        returns.minus(FAULT_AT)),
+                new ClientStep(
+                        returns.plusMillis(6_500),
+                        new Action.Connect(Profile.of("new", Profile.Protocol.MQTT5, 0, 0))));
+
+        assertThat(outcome.findings()).isEmpty();
+    }
+
     private static long count(Outcome outcome, String name) {
         return outcome.counts().getOrDefault(name, 0L);
     }

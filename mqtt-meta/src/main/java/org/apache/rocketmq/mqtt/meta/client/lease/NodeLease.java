@@ -247,6 +247,7 @@ public final class NodeLease implements AutoCloseable {
                 features = features.ofNextFormat(); // one at a time, so that the way back stays as open as it is
                 return join(gone);
             }
+            renewIfOld();
             return CompletableFuture.completedStage(outcome);
         });
     }
@@ -435,7 +436,20 @@ public final class NodeLease implements AutoCloseable {
             synchronized (this) {
                 isJoining = false;
             }
+            renewIfOld();
         });
+    }
+
+    /**
+     * A lease counts from the time at which its request was sent. A request to join can wait for the metadata for longer
+     * than a lease. The new lease would then be in doubt until the next periodic renewal, and clients would be refused.
+     */
+    private void renewIfOld() {
+        for (InPartition partition : partitions) {
+            if (isHeld && host.nanos() - partition.renewedAt > leaseNanos / 3) {
+                renew(partition);
+            }
+        }
     }
 
     /** Ends the lease, after all commands that were sent before. */
