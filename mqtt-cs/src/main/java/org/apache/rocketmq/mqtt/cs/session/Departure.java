@@ -144,7 +144,12 @@ final class Departure extends ChannelInboundHandlerAdapter {
     }
 
     private void begin(MoveRequest request) {
-        isRequired |= request == MoveRequest.REQUIRED;
+        if (request == MoveRequest.REQUIRED) {
+            isRequired = true;
+            // A step back waits for as long as further clients are sent away. This client may wait for a broker, and be
+            // closed seconds later. If it counted only then, the wills and groups of the gateway would wait once more.
+            ownership.slot().isSentAway = true;
+        }
         if (step != Step.NONE) {
             return;
         }

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.event.Level;
 
 /** A gateway keeps its work exactly as long as its lease. */
 final class HandoverTest {
@@ -505,6 +506,34 @@ final class HandoverTest {
                         new Action.Connect(Profile.of("new", Profile.Protocol.MQTT5, 0, 0))));
 
         assertThat(outcome.findings()).isEmpty();
+    }
+
+    /** The clients behind the front cannot move while their messages wait, and are closed when these fail. */
+    @Test
+    void clientsThatCannotMoveDoNotProlongAStepBack() {
+        List<Step> steps = new ArrayList<>();
+        for (int i = 0; i < 9; i++) {
+            Profile device = Profile.of("device" + i, Profile.Protocol.MQTT5, 3, 0);
+            steps.add(
+                    new ClientStep(Plans.BEGIN.plusMillis(100L * i), new Action.Publish(device, Content.of("a/x", 1))));
+            steps.add(new ClientStep(
+                    FAULT_AT.plusMillis(1_000 + 700L * i), new Action.Publish(device, Content.of("a/x", 1))));
+        }
+        steps.add(new NetworkFault(
+                FAULT_AT, Target.gateway(1), List.of(Target.BROKERS), NetworkFault.How.PARTITION, THREE_LEASES));
+        List<String> log = new ArrayList<>();
+
+        Outcome outcome = Run.of(new Plan<>(1, Variant.plain(), steps), world -> world.logTo(log::add, Level.INFO));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(secondsAt(log, "gives up its lease") - secondsAt(log, "has stepped back"))
+                .isLessThan(4.25);
+    }
+
+    private static double secondsAt(List<String> log, String text) {
+        String line =
+                log.stream().filter(each -> each.contains(text)).findFirst().orElseThrow();
+        return Double.parseDouble(line.substring(0, line.indexOf('[')));
     }
 
     private static long count(Outcome outcome, String name) {
