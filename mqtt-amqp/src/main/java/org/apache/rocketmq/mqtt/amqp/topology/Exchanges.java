@@ -33,7 +33,6 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
-import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.compat.Formats;
@@ -66,7 +65,7 @@ public final class Exchanges {
     private final Bookmarks bookmarks;
     private final RouteTable routes;
     private final Nodes nodes;
-    private final Peers peers;
+    private final PeerSends peers;
     private final Router router;
     private final RoutedSends sends = new RoutedSends();
 
@@ -86,7 +85,7 @@ public final class Exchanges {
      */
     private record Copy(Topology topology, long read, long notices, boolean isVersioned) {}
 
-    Exchanges(Tenant tenant, Host host, Bookmarks bookmarks, Peers peers, Router router) {
+    Exchanges(Tenant tenant, Host host, Bookmarks bookmarks, PeerSends peers, Router router) {
         this.tenant = tenant;
         this.host = host;
         this.bookmarks = bookmarks;
@@ -240,9 +239,8 @@ public final class Exchanges {
         CompletableFuture<Void> over = RouteLookup.of(routes)
                 .knownToAll()
                 .thenCompose(known -> Stages.all(nodes.living().stream()
-                        .map(node -> node.name().equals(nodes.self())
-                                ? finishSends()
-                                : peers.ask(node.name(), Peers.Service.ROUTED_SENDS, Payload.ofUtf8(tenant.name())))
+                        .map(node ->
+                                node.name().equals(nodes.self()) ? finishSends() : peers.finishAt(node.name(), tenant))
                         .toList()))
                 .toCompletableFuture();
         Future<?> timer = host.after(

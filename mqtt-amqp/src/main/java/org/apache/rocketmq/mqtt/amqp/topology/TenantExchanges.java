@@ -22,7 +22,7 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable;
 public final class TenantExchanges {
     private final Host host;
     private final Bookmarks bookmarks;
-    private final Peers peers;
+    private final PeerSends peerSends;
     private final Router router;
     private final Map<Tenant, Exchanges> inUse = new ConcurrentHashMap<>();
 
@@ -30,8 +30,8 @@ public final class TenantExchanges {
             Host host, Bookmarks bookmarks, RouteTable routes, Nodes nodes, Peers peers, Tenants tenants) {
         this.host = host;
         this.bookmarks = bookmarks;
-        this.peers = peers;
         this.router = new Router(routes, nodes, new ListedBindings());
+        this.peerSends = new PeerSends(host, router, peers, this::finishSends);
         routes.listen(new RouteTable.RouteListener() {
             @Override
             public void added(TopicFilter filter) {
@@ -40,6 +40,7 @@ public final class TenantExchanges {
                     changed.noticeArrived();
                 }
                 router.listed().count(filter, 1);
+                peerSends.routeAdded(filter);
             }
 
             @Override
@@ -47,7 +48,6 @@ public final class TenantExchanges {
                 router.listed().count(filter, -1);
             }
         });
-        peers.serve(Peers.Service.ROUTED_SENDS, (node, tenant) -> finishSends(new Tenant(tenant.utf8())));
         tenants.listen(() -> inUse.keySet().removeIf(each -> !each.isDefault() && tenants.find(each) == null));
         Exchanges unused = of(Tenant.DEFAULT);
     }
@@ -57,7 +57,8 @@ public final class TenantExchanges {
         if (present != null) {
             return present;
         }
-        Exchanges added = inUse.computeIfAbsent(tenant, first -> new Exchanges(first, host, bookmarks, peers, router));
+        Exchanges added =
+                inUse.computeIfAbsent(tenant, first -> new Exchanges(first, host, bookmarks, peerSends, router));
         added.refresh(); // only now, so that it misses no notice
         return added;
     }

@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.simulation.history.Parcel;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -54,16 +55,34 @@ final class ChangingBindingsTest {
     @EnumSource(names = {"DIRECT", "LINKED", "CHAINED", "MANDATORY"})
     void aRemovalWaitsForTheSlowMessagesOfAnotherGateway(Parcel.Way way) {
         way.needs.forEach(part -> steps.add(at(6_000, new Action.Rebind(OWNER, part, true))));
-        slowDown(1);
+        slowDown(1, Duration.ofSeconds(8));
         steps.add(at(8_010, new Action.PublishParcels(FAR, way, 3, true)));
         steps.add(at(8_020, new Action.Rebind(OWNER, way.needs.get(0), false)));
 
         assertThat(run()).containsEntry("parcel-lost judged", 3L);
     }
 
-    private void slowDown(int gateway) {
+    /** The gateways have given their connection up, but both reach the metadata. */
+    @Test
+    void aRemovalWaitsOnlyForTheMessagesOfAGatewayThatItDoesNotReach() {
+        Parcel.Way way = Parcel.Way.DIRECT;
+        way.needs.forEach(part -> steps.add(at(6_000, new Action.Rebind(OWNER, part, true))));
         steps.add(new NetworkFault(
-                Duration.ofSeconds(8),
+                Duration.ofSeconds(7),
+                Target.gateway(1),
+                List.of(Target.gateway(0), Target.gateway(2)),
+                NetworkFault.How.PARTITION,
+                Duration.ofSeconds(40)));
+        slowDown(1, Duration.ofSeconds(25));
+        steps.add(at(25_010, new Action.PublishParcels(FAR, way, 3, true)));
+        steps.add(at(25_020, new Action.Rebind(OWNER, way.needs.get(0), false)));
+
+        assertThat(run()).containsEntry("parcel-lost judged", 3L);
+    }
+
+    private void slowDown(int gateway, Duration from) {
+        steps.add(new NetworkFault(
+                from,
                 Target.gateway(gateway),
                 List.of(Target.master(0)),
                 NetworkFault.How.LATE_REQUESTS,
