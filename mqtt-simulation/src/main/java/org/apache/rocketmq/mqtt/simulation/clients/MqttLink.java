@@ -33,6 +33,7 @@ final class MqttLink extends Link<MqttMessage> {
     private final Consumer<MqttLink> onConnectSent;
     private final Queue<Request> pings = new ArrayDeque<>();
     boolean awaitsConnAck;
+    private long connectSent;
 
     MqttLink(
             Environment environment,
@@ -64,6 +65,7 @@ final class MqttLink extends Link<MqttMessage> {
                 packets.connect(client.name(), connection.cleanStart, client.keepAliveSeconds(), properties, last);
         send(connection.cleanStart ? "CONNECT clean" : "CONNECT", packet);
         awaitsConnAck = true;
+        connectSent = environment.now();
         onConnectSent.accept(this);
     }
 
@@ -122,6 +124,9 @@ final class MqttLink extends Link<MqttMessage> {
         }
         if (type == MqttMessageType.DISCONNECT && !packets.mqtt5()) {
             environment.protocolError(connection, "a DISCONNECT, which only servers of MQTT 5.0 send");
+        }
+        if (awaitsConnAck) {
+            connection.heard = Math.max(connection.heard, connectSent);
         }
         awaitsConnAck = false;
         if (type == MqttMessageType.PINGRESP) {

@@ -536,6 +536,22 @@ final class HandoverTest {
         return Double.parseDouble(line.substring(0, line.indexOf('[')));
     }
 
+    /** The client begins to connect before the crash, and its CONNECT reaches the next process. */
+    @Test
+    void aCrashBeforeTheConnectDoesNotMakeTheWillDue() {
+        Profile device = new Profile("device", Profile.Protocol.MQTT5, 0, 0, 30, 20, 1, 0);
+
+        Outcome outcome = run(
+                Profile.of("reader", Profile.Protocol.MQTT5, 1, 0),
+                new ServerFault(FAULT_AT, Target.gateway(0), ServerFault.How.POWER_OFF, Duration.ofSeconds(3)),
+                new ClientStep(FAULT_AT.plusMillis(100), new Action.Connect(device)),
+                new ClientStep(FAULT_AT.plusMillis(101), new Action.Leave(device, Connection.End.SILENT, 60_000, 0)),
+                new ServerFault(FAULT_AT.plusMillis(200), Target.gateway(0), ServerFault.How.CRASH, Duration.ZERO),
+                new ClientStep(FAULT_AT.plusSeconds(55), new Action.Publish(WRITER, Content.of("a/x", 1))));
+
+        assertThat(outcome.findings()).isEmpty();
+    }
+
     private static long count(Outcome outcome, String name) {
         return outcome.counts().getOrDefault(name, 0L);
     }
