@@ -82,7 +82,7 @@ record ProgressCheck(History history, Excuses excuses, Verdict verdict) {
     }
 
     /** A member that stalls or vanishes keeps the messages that it was given. One that is away keeps those of QoS 2. */
-    private static boolean areReady(Message message, List<Subscription> members, long from) {
+    private boolean areReady(Message message, List<Subscription> members, long from) {
         long to = from + PROMPT;
         Predicate<Subscription> receives = member -> member.granted < from
                 && member.until() > to
@@ -94,10 +94,21 @@ record ProgressCheck(History history, Excuses excuses, Verdict verdict) {
                 && connections(members)
                         .noneMatch(each -> each.failedAt < to
                                 || each.isStalled(message.sent, to)
-                                || (each.end == Connection.End.SILENT
-                                        && each.ended < to
-                                        && each.ended + UNNOTICED_KEEP_ALIVES * each.client.keepAliveSeconds() * SECOND
-                                                > from));
+                                || (each.end == Connection.End.SILENT && each.ended < to && noticed(each) > from));
+    }
+
+    /** A gateway counts the silence of an AMQP client only while its own process runs. */
+    private long noticed(Connection silent) {
+        long noticed = silent.ended + UNNOTICED_KEEP_ALIVES * silent.client.keepAliveSeconds() * SECOND;
+        if (silent.client.protocol() != Profile.Protocol.AMQP) {
+            return noticed;
+        }
+        return noticed
+                + excuses.causes()
+                        .faults()
+                        .during(silent, silent.ended, noticed, Disturbance.Kind.GATEWAY_PAUSED)
+                        .mapToLong(pause -> Math.max(0, pause.to() - Math.max(pause.from(), silent.ended)))
+                        .sum();
     }
 
     private static boolean standsStill(List<Subscription> members, long from) {

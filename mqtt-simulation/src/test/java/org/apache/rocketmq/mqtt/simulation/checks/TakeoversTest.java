@@ -126,6 +126,19 @@ class TakeoversTest {
         expect(kind, isLate);
     }
 
+    /** The gateway needs 20 s to notice the silent member, and stands still for 30 s. */
+    @ParameterizedTest
+    @CsvSource({"50, false", "56, true"})
+    void doesNotCountAPauseAsTheSilenceOfAMember(int seconds, boolean isLate) {
+        Connection member = story.subscriber(Profile.Protocol.AMQP, "$share/g/a/+", 1);
+        story.reconnect(story.subscriber(Profile.Protocol.AMQP, "$share/g/a/+", 1), End.SILENT, 0);
+        story.fault(Disturbance.Kind.GATEWAY_PAUSED, 1, 30);
+        Message command = command();
+        story.pass(seconds);
+        story.deliver(command, member);
+        expect("queue-late", isLate);
+    }
+
     @Test
     void letsAMessageWaitBehindOthersOfItsGroup() {
         Connection member = story.subscriber("$share/g/a/+", 1);
