@@ -134,6 +134,8 @@ public final class DataServer implements AutoCloseable {
     private final BackendReader backend;
     private final SubscribedQueues subscribedQueues;
     private final DisplacedEntries displaced;
+    private volatile Consumer<TopicName> serviceObserver = topic -> {};
+    private volatile BacklogLimits backlogLimits = BacklogLimits.NONE;
     private final LmqMessageStore store;
     private final LayoutAgreement layout;
     private final LmqRetryStore retries;
@@ -349,6 +351,8 @@ public final class DataServer implements AutoCloseable {
                 this::onArrivalFromService,
                 cluster.routes()::hasLightQueues,
                 new RepeatedSends(cluster.calls().keys()::findAll, meters),
+                topic -> serviceObserver.accept(topic),
+                () -> backlogLimits,
                 scheduler,
                 meters);
         backend = new BackendReader(
@@ -629,7 +633,7 @@ public final class DataServer implements AutoCloseable {
 
     /** Tells a listener the topic of each message of a backend service that this gateway reads. It must be quick. */
     public void observeServices(Consumer<TopicName> listener) {
-        dispatcher.observe(listener);
+        serviceObserver = listener;
     }
 
     /** Without this call, no messages of services are read in namespaces. To be called before the start. */
@@ -644,7 +648,7 @@ public final class DataServer implements AutoCloseable {
 
     /** The maximum age of a service's message counts from its send. To be called before the start. */
     public void limitBacklogs(BacklogLimits limits) {
-        dispatcher.limit(limits);
+        backlogLimits = limits;
     }
 
     /** Whether a name server answered the last request and a broker is up. */

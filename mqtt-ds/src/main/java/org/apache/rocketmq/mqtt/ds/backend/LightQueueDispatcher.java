@@ -44,8 +44,8 @@ public final class LightQueueDispatcher {
     final RepeatedSends repeats;
     private final ShardWrites writes;
     private final AtomicLong runs = new AtomicLong();
-    private volatile Consumer<TopicName> observer = topic -> {};
-    private volatile BacklogLimits limits = BacklogLimits.NONE;
+    private final Consumer<TopicName> observer;
+    private final Supplier<BacklogLimits> limits;
 
     /** Stores a copy that only the given light queues contain. */
     @FunctionalInterface
@@ -67,7 +67,10 @@ public final class LightQueueDispatcher {
                 BooleanSupplier wanted);
     }
 
-    /** @param indexed whether all brokers add the messages of a topic to light queues */
+    /**
+     * @param indexed whether all brokers add the messages of a topic to light queues
+     * @param observer gets the topic of each message that is routed. It must be quick
+     */
     public LightQueueDispatcher(
             CopyStore store,
             ReferenceStore references,
@@ -75,6 +78,8 @@ public final class LightQueueDispatcher {
             ArrivalListener arrivals,
             Predicate<String> indexed,
             RepeatedSends repeats,
+            Consumer<TopicName> observer,
+            Supplier<BacklogLimits> limits,
             Scheduler scheduler,
             Meters meters) {
         this.store = store;
@@ -83,6 +88,8 @@ public final class LightQueueDispatcher {
         this.arrivals = arrivals;
         this.indexed = indexed;
         this.repeats = repeats;
+        this.observer = observer;
+        this.limits = limits;
         this.writes = new ShardWrites(scheduler, meters.discard("dispatch_refused"));
     }
 
@@ -117,16 +124,8 @@ public final class LightQueueDispatcher {
                         || (broker.fillsQueuesFromBatchTopics() && !InnerBatches.isPart(stored)));
     }
 
-    public void observe(Consumer<TopicName> listener) {
-        observer = listener;
-    }
-
-    public void limit(BacklogLimits backlogs) {
-        limits = backlogs;
-    }
-
     BacklogLimits limits() {
-        return limits;
+        return limits.get();
     }
 
     void onRouted(TopicName topic) {

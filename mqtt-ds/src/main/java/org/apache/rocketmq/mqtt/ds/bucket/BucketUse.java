@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
-import org.apache.rocketmq.mqtt.ds.internal.Formats;
+import org.apache.rocketmq.mqtt.ds.internal.WritableFormats;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +43,7 @@ public final class BucketUse implements AutoCloseable {
     private static final long KNOWN_TO_ALL = 2;
 
     private final Bookmarks bookmarks;
-    private final Formats formats;
+    private final WritableFormats formats;
     private final @Nullable BucketReaders readers;
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
@@ -78,7 +78,7 @@ public final class BucketUse implements AutoCloseable {
             String node,
             @Nullable RouteCopy runs,
             @Nullable Follower follower,
-            Formats formats,
+            WritableFormats formats,
             Scheduler scheduler,
             LongSupplier nanoClock) {
         this.bookmarks = bookmarks;

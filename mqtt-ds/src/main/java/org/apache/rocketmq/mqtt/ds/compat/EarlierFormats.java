@@ -5,10 +5,10 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
-import org.apache.rocketmq.mqtt.ds.internal.Formats;
+import org.apache.rocketmq.mqtt.ds.internal.WritableFormats;
 
 /** Holds back each format until all gateways support its {@link Feature}. No other class of this module knows which. Any thread. */
-public record EarlierFormats(Nodes nodes) implements Formats {
+public record EarlierFormats(Nodes nodes) implements WritableFormats {
     @Override
     public boolean hasReferences() {
         return nodes.allSupport(Feature.REFERENCES);

@@ -5,7 +5,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
-import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Run;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.DispatchRun;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +22,7 @@ public record ArrivalNotice(
         @Nullable Message message,
         Part part,
         boolean isInFeed,
-        @Nullable Run run) {
+        @Nullable DispatchRun run) {
 
     // No queue has these names, so gateways of earlier releases ignore notices with them.
 

@@ -7,7 +7,7 @@ import org.apache.rocketmq.mqtt.common.internal.port.Offer;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
-import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Run;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.DispatchRun;
 import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
 import org.apache.rocketmq.mqtt.ds.read.SubscribedQueues;
 
@@ -37,7 +37,7 @@ final class FirstMessages {
     }
 
     /** To be called before the message is announced. */
-    void offer(QueueName queue, Broker broker, long position, Content content, Run run) {
+    void offer(QueueName queue, Broker broker, long position, Content content, DispatchRun run) {
         if (!Offer.suits(content.message()) || !queues.lacksReader(queue, broker)) {
             return;
         }

@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
-import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Run;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.DispatchRun;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +46,7 @@ public record MessageNotices(long stream, List<ArrivalNotice> notices) {
     /** The message is in the feed; then one of the above. */
     private static final byte IN_FEED = 4;
 
-    /** A {@link Run} (9 bytes); then one of the above. */
+    /** A {@link DispatchRun} (9 bytes); then one of the above. */
     private static final byte RUN = 5;
 
     /**
@@ -61,7 +61,7 @@ public record MessageNotices(long stream, List<ArrivalNotice> notices) {
             NAME.write(out, notice.queue().value());
             NAME.write(out, notice.broker());
             out.i64(notice.position());
-            Run run = notice.run();
+            DispatchRun run = notice.run();
             if (run != null) {
                 out.u8(RUN).i64(run.id()).u8(run.isFirstInQueue() ? 1 : 0);
             }
@@ -100,7 +100,7 @@ public record MessageNotices(long stream, List<ArrivalNotice> notices) {
             String broker = NAME.read(in);
             long position = in.i64();
             int kind = in.u8();
-            Run run = kind == RUN ? new Run(in.i64(), in.u8() != 0) : null;
+            DispatchRun run = kind == RUN ? new DispatchRun(in.i64(), in.u8() != 0) : null;
             kind = kind == RUN ? in.u8() : kind;
             boolean isInFeed = kind == IN_FEED;
             kind = isInFeed ? in.u8() : kind;

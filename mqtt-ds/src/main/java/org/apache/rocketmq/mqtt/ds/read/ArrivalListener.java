@@ -35,7 +35,7 @@ public interface ArrivalListener {
     }
 
     /** Like {@link #onStored}, for a service's message that subscribers may get from memory. */
-    default void onDispatched(QueueName queue, Broker broker, long position, Content content, Run run, Recipients to) {
+    default void onDispatched(QueueName queue, Broker broker, long position, Content content, DispatchRun run, Recipients to) {
         onStored(queue, broker, position, run.isFirstInQueue ? null : content, to);
     }
 
@@ -79,7 +79,7 @@ public interface ArrivalListener {
      *
      * @param isFirstInQueue whether the queue gets its first one, which may follow an entry that nobody has announced
      */
-    record Run(long id, boolean isFirstInQueue) {}
+    record DispatchRun(long id, boolean isFirstInQueue) {}
 
     /** Who gets a message only when its entry is stored. Absent clients do not count. */
     enum Awaited {

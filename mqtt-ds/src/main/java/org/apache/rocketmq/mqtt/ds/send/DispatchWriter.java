@@ -32,10 +32,10 @@ import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
-import org.apache.rocketmq.mqtt.ds.internal.Formats;
+import org.apache.rocketmq.mqtt.ds.internal.WritableFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
-import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Run;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.DispatchRun;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceWriter.Item;
@@ -98,7 +98,7 @@ final class DispatchWriter implements ReferenceStore {
     }
 
     @Override
-    public Formats formats() {
+    public WritableFormats formats() {
         return senders.formats();
     }
 
@@ -296,7 +296,7 @@ final class DispatchWriter implements ReferenceStore {
             boolean isInMemory =
                     !mustBeRead && message.qos() != Qos.EXACTLY_ONCE && message.weight() <= Senders.MAX_IN_MEMORY;
             return (queue, position, content) -> {
-                Run run = new Run(step.run(), hasPosition && announced.add(hashOf(step.run(), broker, queue)));
+                DispatchRun run = new DispatchRun(step.run(), hasPosition && announced.add(hashOf(step.run(), broker, queue)));
                 if (hasPosition && isInMemory) {
                     senders.arrivals().onDispatched(queue, broker, position, content, run, stored.recipients());
                 } else {

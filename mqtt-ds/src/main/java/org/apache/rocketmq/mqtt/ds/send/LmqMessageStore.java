@@ -48,7 +48,7 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
-import org.apache.rocketmq.mqtt.ds.internal.Formats;
+import org.apache.rocketmq.mqtt.ds.internal.WritableFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
     private final SendSettings settings;
     private final ParentTopics parents;
     private final QueueDirectory queues;
-    private final Formats formats;
+    private final WritableFormats formats;
     private final Meters.Timer storeLatency;
     private final Meters.Counter overflowCopies;
     private final Meters.Counter dispatched;
@@ -164,7 +164,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
             QueuePlacement placement,
             RecentBursts bursts,
             Nodes nodes,
-            Formats formats) {}
+            WritableFormats formats) {}
 
     public OrphanedBursts orphanedBursts(Bookmarks bookmarks) {
         return orphans.apply(bookmarks);

@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
-import org.apache.rocketmq.mqtt.ds.internal.Formats;
+import org.apache.rocketmq.mqtt.ds.internal.WritableFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +90,7 @@ public interface ReferenceStore {
     @Nullable
     Broker homeOf(Message message);
 
-    Formats formats();
+    WritableFormats formats();
 
     /**
      * Completes when the other gateways know of the copies and references in some queues. If one does not answer, the next

@@ -20,7 +20,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
-import org.apache.rocketmq.mqtt.ds.internal.Formats;
+import org.apache.rocketmq.mqtt.ds.internal.WritableFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
@@ -38,7 +38,7 @@ record Senders(
         Cluster cluster,
         ArrivalListener arrivals,
         Offers offers,
-        Formats formats) {
+        WritableFormats formats) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Senders.class);
 

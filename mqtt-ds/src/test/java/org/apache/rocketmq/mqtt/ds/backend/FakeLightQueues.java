@@ -26,7 +26,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
-import org.apache.rocketmq.mqtt.ds.internal.Formats;
+import org.apache.rocketmq.mqtt.ds.internal.WritableFormats;
 import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
@@ -208,7 +208,7 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
     }
 
     @Override
-    public Formats formats() {
+    public WritableFormats formats() {
         return new PresentFormats() {
             @Override
             public boolean spansQueues() {

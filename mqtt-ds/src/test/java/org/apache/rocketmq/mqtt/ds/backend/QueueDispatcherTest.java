@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.sysflag.MessageSysFlag;
+import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder.Put;
@@ -976,6 +977,8 @@ final class QueueDispatcherTest {
                         (queue, at, position, content, from) -> {},
                         topic -> true,
                         repeats,
+                        topic -> {},
+                        () -> BacklogLimits.NONE,
                         delayed,
                         meters),
                 new ServiceReceipts(delayed, meters),

@@ -20,7 +20,7 @@ import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalNotice;
 import org.apache.rocketmq.mqtt.ds.peer.MessageNotices;
 import org.apache.rocketmq.mqtt.ds.peer.NoticeProtocol;
-import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Run;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.DispatchRun;
 import org.junit.jupiter.api.Test;
 
 final class EarlierGatewaysTest {
@@ -79,7 +79,7 @@ final class EarlierGatewaysTest {
                 .serve(Service.MESSAGES, (node, request) -> CompletableFuture.completedStage(request));
 
         CompletionStage<MessageNotices> received = protocol.send(
-                        "earlier", new MessageNotices(1, List.of(notice(new Run(1, true)), notice(new Run(1, false)))))
+                        "earlier", new MessageNotices(1, List.of(notice(new DispatchRun(1, true)), notice(new DispatchRun(1, false)))))
                 .thenApply(protocol::fromLink);
 
         assertThat(received)
@@ -88,7 +88,7 @@ final class EarlierGatewaysTest {
                 .isEqualTo(new MessageNotices(1, List.of(new ArrivalNotice(QUEUE, "broker-a", 7), notice(null))));
     }
 
-    private static ArrivalNotice notice(Run run) {
+    private static ArrivalNotice notice(DispatchRun run) {
         Message message =
                 new Message(new TopicName("a"), Payload.ofUtf8("m"), Qos.AT_LEAST_ONCE, true, new ClientId("d"), 5);
         return new ArrivalNotice(QUEUE, "broker-a", 7, message, Part.WHOLE, false, run);

@@ -5,7 +5,7 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 
 /** The formats of a cluster without an earlier release. */
-public class PresentFormats implements Formats {
+public class PresentFormats implements WritableFormats {
     @Override
     public boolean hasReferences() {
         return true;

@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
-import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Run;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.DispatchRun;
 import org.junit.jupiter.api.Test;
 
 final class MessageNoticesTest {
@@ -35,9 +35,9 @@ final class MessageNoticesTest {
                         new ArrivalNotice(OTHER, "brökér", 7, message),
                         new ArrivalNotice(QUEUE, "broker-b", 8, empty).inFeed(),
                         new ArrivalNotice(
-                                QUEUE, "broker-b", 163, message, new Part(63, 64, 64), false, new Run(1, false)),
+                                QUEUE, "broker-b", 163, message, new Part(63, 64, 64), false, new DispatchRun(1, false)),
                         new ArrivalNotice(
-                                OTHER, "broker-b", 163, message, new Part(63, 1, 64), true, new Run(1L << 40, true))));
+                                OTHER, "broker-b", 163, message, new Part(63, 1, 64), true, new DispatchRun(1L << 40, true))));
 
         MessageNotices decoded = MessageNotices.decode(notices.encode());
 

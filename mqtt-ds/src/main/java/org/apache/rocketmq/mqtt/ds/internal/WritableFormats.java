@@ -5,7 +5,7 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 
 /** What a gateway may write. {@code ds.compat} has the answers. Any thread. */
-public interface Formats {
+public interface WritableFormats {
     /** Whether a light queue may get a reference in place of a message. */
     boolean hasReferences();
 
