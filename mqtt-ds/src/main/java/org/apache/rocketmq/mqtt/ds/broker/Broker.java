@@ -200,6 +200,11 @@ public final class Broker {
         return hadSlave && mark > copied.end();
     }
 
+    /** Whether the name server has listed a slave at any time since this gateway started. */
+    public boolean hadSlave() {
+        return hadSlave;
+    }
+
     List<Replica> slaves() {
         return servers.get().slaves();
     }

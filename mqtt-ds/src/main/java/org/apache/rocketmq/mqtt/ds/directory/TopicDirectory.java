@@ -426,7 +426,10 @@ public final class TopicDirectory {
         topics.keySet().forEach(topic -> findQueuesAt(broker, topic, LOOKUPS_OF_NEW_TOPIC));
     }
 
-    /** The look-up fails if the broker answers already, and has not yet registered with the name server. */
+    /**
+     * A master answers before it has registered with the name server. The look-up then fails, or shows the broker only
+     * with its slave and without a writable queue. Both are tried again.
+     */
     private void findQueuesAt(Broker broker, String topic, int lookups) {
         TopicQueues known = topics.get(topic);
         if (lookups == 0 || known == null || known.queueAt(broker, 0) != null) {
@@ -434,13 +437,21 @@ public final class TopicDirectory {
         }
         CompletionStage<Void> unused = cluster.routes()
                 .queues(topic)
-                .thenAccept(found -> found.ifPresent(queues -> topics.replace(topic, known, queues)))
-                .exceptionallyCompose(fault -> {
-                    LOG.debug("topic={} cannot be looked up: {}", topic, fault.toString());
-                    return cluster.host()
-                            .delay(Duration.ofMillis(LOOKUP_PAUSE_MILLIS))
-                            .thenRun(() -> findQueuesAt(broker, topic, lookups - 1));
-                });
+                .handle((found, fault) -> {
+                    if (fault != null) {
+                        LOG.debug("topic={} cannot be looked up: {}", topic, fault.toString());
+                        return true;
+                    }
+                    found.ifPresent(queues -> topics.replace(topic, known, queues));
+                    return found.stream()
+                            .flatMap(queues -> queues.readable().stream())
+                            .anyMatch(queue -> queue.broker().equals(broker));
+                })
+                .thenCompose(mayGetQueues -> mayGetQueues
+                        ? cluster.host()
+                                .delay(Duration.ofMillis(LOOKUP_PAUSE_MILLIS))
+                                .thenRun(() -> findQueuesAt(broker, topic, lookups - 1))
+                        : CompletableFuture.completedStage(null));
     }
 
     /**

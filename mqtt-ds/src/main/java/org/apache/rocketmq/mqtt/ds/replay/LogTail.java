@@ -109,6 +109,11 @@ final class LogTail {
         }
         if (scan.isOutdated()) {
             scan = newScan();
+            if (hasBacklog()) {
+                // The new scan may read a slave that lags, or a log that was cut. It would never reach the old end, and
+                // the other brokers of each replay would wait for it.
+                backlogEnd = -1;
+            }
         }
         hasNews = false;
         CompletionStage<Integer> unused = scan.step(true).whenComplete(this::stepped);

@@ -38,11 +38,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the bursts that ended gateways have stored just before a log generation began. One request runs at a time and
  * owns the state.
- *
- * <p>This includes a master that only seems to have restarted. Master A stores a burst and its reference, slave B takes
- * over without the reference, and A takes over again with the log of B, perhaps before any gateway has seen B. After a
- * real restart, a burst without a reference was not acknowledged, and its messages of QoS 1 can then arrive twice. See
- * {@code BrokerFailuresTest#aBurstArrivesIfItsGatewayEndsAndItsFormerMasterReturnsWithoutItsReference}.
  */
 final class LastBursts {
     private static final Logger LOG = LoggerFactory.getLogger(LastBursts.class);
@@ -147,11 +142,36 @@ final class LastBursts {
                     List<MessageExt> messages = List.copyOf(pulled.messages());
                     messages.forEach(reader);
                     boolean goesOn = !messages.isEmpty()
-                            && isRecent(messages.get(0).getStoreTimestamp());
+                            && isRecent(messages.get(0).getStoreTimestamp()) && (isOfFormerMaster(messages.get(0)) || broker.hadSlave());
                     return pulled.next() > from && pulled.next() < to
                             ? read(queue, pulled.next(), to, reader).thenApply(rest -> goesOn)
                             : CompletableFuture.completedStage(goesOn);
                 });
+    }
+
+    private boolean isOfFormerMaster(MessageExt stored) {
+        return broker.hasController()
+                || !stored.getStoreHost().equals(cluster.calls().resolvedMaster(broker));
+    }
+
+    /**
+     * Whether a message without a reference gets one. If its master has only restarted, the reference was never stored,
+     * and the message has got a copy or was sent again. A reference would repeat it.
+     *
+     * <p>But with a slave, a failover can look like a restart. Master A stores a burst and its reference, slave B takes
+     * over without the reference, and A takes over again with the log of B, perhaps before any gateway has seen B. See
+     * {@code BrokerFailuresTest#aBurstArrivesIfItsGatewayEndsAndItsFormerMasterReturnsWithoutItsReference}.
+     *
+     * <p>In that doubt, QoS 1 is restored. QoS 2 is restored only if {@link #hasEntry} would find its copy, which it
+     * does not at another broker [MQTT-4.3.3-2]. See
+     * {@code BrokerFailuresTest#aBurstThatWasCopiedToAnotherBrokerIsNotRestoredAfterARestart_MQTT_4_3_3_2}.
+     */
+    private boolean isToRestore(MessageExt stored, Qos qos) {
+        if (qos == Qos.AT_MOST_ONCE) {
+            return false; // [MQTT-4.3.1-1]
+        }
+        return isOfFormerMaster(stored)
+                || (broker.hadSlave() && (qos == Qos.AT_LEAST_ONCE || cluster.allBrokers().size() == 1));
     }
 
     private void noteEntry(MessageExt stored) {
@@ -171,7 +191,7 @@ final class LastBursts {
         }
         Message message = MessageCodec.decode(stored);
         String key = MessageCodec.uniqueKey(stored);
-        if (message != null && key != null && message.qos() != Qos.AT_MOST_ONCE) { // [MQTT-4.3.1-1]
+        if (message != null && key != null && isToRestore(stored, message.qos())) {
             Reference.Target target = new Reference.Target(
                     stored.getTopic(),
                     stored.getQueueId(),

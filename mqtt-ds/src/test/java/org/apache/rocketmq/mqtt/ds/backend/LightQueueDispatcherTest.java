@@ -50,6 +50,8 @@ final class LightQueueDispatcherTest {
             topic -> true,
             new RepeatedSends(
                     (broker, topic, key) -> CompletableFuture.completedStage(List.of()), new CountingMeters()),
+            topic -> {},
+            () -> BacklogLimits.NONE,
             delayed,
             new CountingMeters());
 

@@ -121,6 +121,7 @@ record ParcelCheck(History history, Excuses excuses, Verdict verdict) {
         return repeat.isRedelivered()
                 && late.connection() != repeat.connection()
                 && late.connection().opened < repeat.at()
+                && late.connection().ended <= late.at() + SECOND
                 && faults().hitPath(late.connection(), repeat.at(), repeat.at());
     }
 

@@ -396,8 +396,9 @@ class MessageChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, true, 0", "true, false, 1", "false, true, 1"})
-    void allowsAParcelToArriveAfterItsRedeliveryOnlyOnABrokenPath(boolean isCut, boolean isRedelivered, int findings) {
+    @CsvSource({"true, true, true, 0", "true, false, true, 1", "false, true, true, 1", "true, true, false, 1"})
+    void allowsAParcelToArriveAfterItsRedeliveryOnlyOnABrokenPath(
+            boolean isCut, boolean isRedelivered, boolean isClosed, int findings) {
         Connection late = story.connect(Profile.of("parcels1", Profile.Protocol.AMQP, 1, 0));
         Connection other = story.connect(Profile.of("parcels2", Profile.Protocol.AMQP, 2, 0));
         Parcel parcel = story.history.newParcel(Parcel.Way.DIRECT, other);
@@ -409,6 +410,9 @@ class MessageChecksTest {
         parcel.arrivals.add(new Parcel.Arrival(Parcel.SPARE, isRedelivered, other, story.history.now()));
         story.pass(3);
         parcel.arrivals.add(new Parcel.Arrival(Parcel.SPARE, false, late, story.history.now()));
+        if (isClosed) {
+            late.ended = story.history.now();
+        }
 
         assertThat(story.findings()).filteredOn("parcel-repeated"::equals).hasSize(findings);
     }

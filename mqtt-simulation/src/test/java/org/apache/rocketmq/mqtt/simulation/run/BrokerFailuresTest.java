@@ -329,6 +329,31 @@ final class BrokerFailuresTest {
         assertOnlyEntriesAreLost(Duration.ofSeconds(7));
     }
 
+    /** The disk fills between the two steps of the burst, at one of these times. Nothing is stored there until the restart. */
+    @Test
+    void aBurstThatWasCopiedToAnotherBrokerIsNotRestoredAfterARestart_MQTT_4_3_3_2() {
+        fault(7_000, BrokerFault.SLOW_SENDS, 500);
+        at(
+                7_100,
+                new Action.Publish(
+                        WRITER, new Content(List.of("a/x/0", "a/x/1", "a/x/0", "a/x/1"), 2, Content.Option.NONE, 0)));
+        fault(10_000, BrokerFault.RESTART, 2_000);
+        crash(25_000, 0);
+
+        for (Duration full = Duration.ofMillis(7_500); full.toMillis() < 7_504; full = full.plusNanos(500_000)) {
+            Step fault = new StorageFault(full, Target.master(0), BrokerFault.DISK_FULL, Duration.ofSeconds(3));
+            steps.add(fault);
+            Outcome outcome = run(Replication.ASYNC_SLAVE, 2);
+            steps.remove(fault);
+            assertThat(outcome.findings()).isEmpty();
+            assertThat(outcome.counts().keySet()).noneMatch(key -> key.startsWith("qos2-twice excused"));
+            if (outcome.counts().getOrDefault("mqtt_store_reference_copies", 0L) > 0) {
+                return;
+            }
+        }
+        throw new AssertionError("the disk never fills between the messages and their reference");
+    }
+
     @Test
     void aCommandArrivesIfItsCopyIsLostWithAllGateways() {
         at(6_500, new Action.Leave(READER, Connection.End.DISCONNECTED, 20_000, 1));
