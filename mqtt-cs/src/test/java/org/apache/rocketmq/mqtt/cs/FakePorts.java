@@ -486,7 +486,7 @@ public final class FakePorts {
         }
     }
 
-    private final class GatedQueues implements LightQueues, MemoryBudget.Owner, LogCuts {
+    private final class GatedQueues implements LightQueues, MemoryBudget.Provider, LogCuts {
         @Override
         public List<StartPoint> cuts() {
             return cuts;

@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.amqp.topology.Topology;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
-import org.apache.rocketmq.mqtt.cs.compat.Formats;
+import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 
 /** Answers the methods of the class {@code exchange}. */
 record ExchangeFlow(Queues queues, ChannelOutput output) {
@@ -32,7 +32,7 @@ record ExchangeFlow(Queues queues, ChannelOutput output) {
 
     private void requireConditions(String what) {
         if (!queues.exchanges.hasConditions()) {
-            throw ReplyCode.PRECONDITION_FAILED.because(what + " " + Formats.NOT_YET);
+            throw ReplyCode.PRECONDITION_FAILED.because(what + " " + UsableFeatures.NOT_YET);
         }
     }
 

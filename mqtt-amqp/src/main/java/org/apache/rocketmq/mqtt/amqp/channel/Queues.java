@@ -29,7 +29,7 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
-import org.apache.rocketmq.mqtt.cs.compat.Formats;
+import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer.Result;
@@ -225,7 +225,7 @@ public final class Queues {
 
     void requirePolicies(String what) {
         if (!session.formats().hasQueuePolicies()) {
-            throw ReplyCode.PRECONDITION_FAILED.because(what + " are " + Formats.NOT_YET);
+            throw ReplyCode.PRECONDITION_FAILED.because(what + " are " + UsableFeatures.NOT_YET);
         }
     }
 

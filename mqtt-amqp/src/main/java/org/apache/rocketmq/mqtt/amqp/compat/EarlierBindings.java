@@ -6,7 +6,7 @@ import org.apache.rocketmq.mqtt.amqp.topology.Topology;
 import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.cs.compat.Formats;
+import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 
 /** Bindings for gateways of earlier releases, which know only filters, and change one at a time. */
@@ -16,7 +16,7 @@ public final class EarlierBindings {
     /** Refuses a binding that no filter expresses. */
     public static Binding filterOf(Topology topology, Binding asked) {
         if (!asked.isExact() || topology.isListed(asked.source())) {
-            throw ReplyCode.PRECONDITION_FAILED.because("this kind of binding is " + Formats.NOT_YET);
+            throw ReplyCode.PRECONDITION_FAILED.because("this kind of binding is " + UsableFeatures.NOT_YET);
         }
         return Binding.of(asked.filter());
     }
@@ -28,7 +28,8 @@ public final class EarlierBindings {
         }
         Binding added = request.added().get(0);
         if (!added.equals(Binding.of(added.filter()))) {
-            throw new GatewayException(GatewayException.Category.RETRY, "links of exchanges are " + Formats.NOT_YET);
+            throw new GatewayException(
+                    GatewayException.Category.RETRY, "links of exchanges are " + UsableFeatures.NOT_YET);
         }
         return new QueueRequest.Bind(tenant.qualify(added.filter()));
     }

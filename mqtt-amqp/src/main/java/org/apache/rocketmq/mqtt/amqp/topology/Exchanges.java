@@ -35,7 +35,7 @@ import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.cs.compat.Formats;
+import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,7 +107,7 @@ public final class Exchanges {
 
     /** Whether all gateways know conditions of bindings, and exchanges that are not {@link Exchange#isBasic}. */
     public boolean hasConditions() {
-        return new Formats(nodes).hasConditions();
+        return new UsableFeatures(nodes).hasConditions();
     }
 
     /** True at most once, because the caller then reads all queues. */

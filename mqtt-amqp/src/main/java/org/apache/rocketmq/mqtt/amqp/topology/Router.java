@@ -23,7 +23,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
-import org.apache.rocketmq.mqtt.cs.compat.Formats;
+import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +52,7 @@ record Router(RouteTable routes, Nodes nodes, ListedBindings listed) {
         String origin = ExchangeTopics.exchangeOf(message.topic().value());
         RoutingKeys keys = RoutingKeys.of(sent, message.topic());
         RoutingNote note = RoutingNote.NONE;
-        if (new Formats(nodes).hasConditions()) {
+        if (new UsableFeatures(nodes).hasConditions()) {
             boolean needsHeaders = !origin.isEmpty() && (!isCurrent || topology.comparesHeaders(origin));
             note = new RoutingNote(
                     keys.keys(),
@@ -60,7 +60,8 @@ record Router(RouteTable routes, Nodes nodes, ListedBindings listed) {
                     List.of(),
                     needsHeaders ? HeaderValues.beyondUserProperties(sent.properties()) : Map.of());
         } else if (!keys.areOptional(message.topic())) {
-            throw new IllegalArgumentException("CC, BCC and keys that MQTT cannot express are " + Formats.NOT_YET);
+            throw new IllegalArgumentException(
+                    "CC, BCC and keys that MQTT cannot express are " + UsableFeatures.NOT_YET);
         }
         // RocketMQ keeps the messages of devices for its own consumers, and a gateway without a lease may lack
         // bindings.

@@ -7,7 +7,7 @@ import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
-import org.apache.rocketmq.mqtt.cs.compat.Formats;
+import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.CommitTimer;
 
@@ -30,8 +30,8 @@ public record GroupServices(
         return delivery.host();
     }
 
-    Formats formats() {
-        return Formats.of(ports);
+    UsableFeatures formats() {
+        return UsableFeatures.of(ports);
     }
 
     long nanoTime() {

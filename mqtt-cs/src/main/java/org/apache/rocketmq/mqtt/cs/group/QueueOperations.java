@@ -7,7 +7,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.queue.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.cs.compat.Formats;
+import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 
@@ -26,7 +26,7 @@ public record QueueOperations(SharedGroups groups, GroupServices loop) implement
 
     private CompletionStage<Optional<NamedQueues.Status>> ask(String name, QueueRequest request) {
         if (!loop.formats().hasNamedQueues()) {
-            return Stages.failed(Category.REFUSED, "queues are " + Formats.NOT_YET);
+            return Stages.failed(Category.REFUSED, "queues are " + UsableFeatures.NOT_YET);
         }
         return Stages.start(
                 () -> {

@@ -21,7 +21,7 @@ import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.codec.InboundDecoder;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
-import org.apache.rocketmq.mqtt.cs.compat.Formats;
+import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 
 /**
@@ -103,7 +103,7 @@ public final class LaterConnections {
     /** A gateway of an earlier release refuses the question. Its connection then counts as older, and is taken over. */
     private CompletionStage<Boolean> ask(String node, Question question) {
         return SERVICE.ask(ports.peers(), node, question)
-                .exceptionallyCompose(fault -> Formats.of(ports).isUnknownQuestion(fault)
+                .exceptionallyCompose(fault -> UsableFeatures.of(ports).isUnknownQuestion(fault)
                         ? CompletableFuture.completedStage(false)
                         : CompletableFuture.failedStage(fault));
     }

@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.access.LateChecks;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
-import org.apache.rocketmq.mqtt.cs.compat.Formats;
+import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
 import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
@@ -122,7 +122,7 @@ public record NodeServices(
                         ports.queues(),
                         devices.replays(),
                         ports.retained(),
-                        Formats.of(ports)::hasRetainedReferences,
+                        UsableFeatures.of(ports)::hasRetainedReferences,
                         ports.meters()),
                 registry,
                 groups,
@@ -149,8 +149,8 @@ public record NodeServices(
         return internals.subscriptions().checks();
     }
 
-    Formats formats() {
-        return Formats.of(ports);
+    UsableFeatures formats() {
+        return UsableFeatures.of(ports);
     }
 
     Sessions sessions() {

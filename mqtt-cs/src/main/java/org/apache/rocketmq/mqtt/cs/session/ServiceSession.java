@@ -24,7 +24,7 @@ import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.access.ThrottleReason;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
-import org.apache.rocketmq.mqtt.cs.compat.Formats;
+import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
 import org.apache.rocketmq.mqtt.cs.memory.OutputScheduler;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
@@ -126,7 +126,7 @@ public final class ServiceSession {
         return new QueueMember(node.groups(), loop.forGroups(), queue, role);
     }
 
-    public Formats formats() {
+    public UsableFeatures formats() {
         return node.formats();
     }
 

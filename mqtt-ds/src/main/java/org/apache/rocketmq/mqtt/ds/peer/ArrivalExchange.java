@@ -237,14 +237,16 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     }
 
     @Override
-    public void onDispatched(QueueName queue, Broker broker, long position, Content content, DispatchRun run, Recipients to) {
+    public void onDispatched(
+            QueueName queue, Broker broker, long position, Content content, DispatchRun run, Recipients to) {
         Content early = offerFirst(queue, broker, position, content, run);
         own.onArrival(queue, broker, position, early, Source.OWN, to.feeds().contains(ownFeed));
         tellPeers(queue, broker, position, content, run, to);
     }
 
     /** Returns what the reader of the queue may give to its subscribers at once. */
-    private @Nullable Content offerFirst(QueueName queue, Broker broker, long position, Content content, DispatchRun run) {
+    private @Nullable Content offerFirst(
+            QueueName queue, Broker broker, long position, Content content, DispatchRun run) {
         if (position != UNKNOWN && !broker.isOfEarlierGeneration(position)) {
             firstMessages.offer(queue, broker, position, content, run);
         }

@@ -35,7 +35,8 @@ public interface ArrivalListener {
     }
 
     /** Like {@link #onStored}, for a service's message that subscribers may get from memory. */
-    default void onDispatched(QueueName queue, Broker broker, long position, Content content, DispatchRun run, Recipients to) {
+    default void onDispatched(
+            QueueName queue, Broker broker, long position, Content content, DispatchRun run, Recipients to) {
         onStored(queue, broker, position, run.isFirstInQueue ? null : content, to);
     }
 

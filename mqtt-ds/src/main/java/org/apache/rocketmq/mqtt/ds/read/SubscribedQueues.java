@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The light queues with subscribers on this node, read at a broker from the first message on. Thread-safe. */
 public final class SubscribedQueues
-        implements LightQueues, BrokerListener, MemoryBudget.Owner, LogCuts, ExpectedResumes {
+        implements LightQueues, BrokerListener, MemoryBudget.Provider, LogCuts, ExpectedResumes {
 
     private static final int END_REQUESTS_PER_MINUTE = 600;
     private static final int EARLY_QUEUES = 1_024;

@@ -296,7 +296,8 @@ final class DispatchWriter implements ReferenceStore {
             boolean isInMemory =
                     !mustBeRead && message.qos() != Qos.EXACTLY_ONCE && message.weight() <= Senders.MAX_IN_MEMORY;
             return (queue, position, content) -> {
-                DispatchRun run = new DispatchRun(step.run(), hasPosition && announced.add(hashOf(step.run(), broker, queue)));
+                DispatchRun run =
+                        new DispatchRun(step.run(), hasPosition && announced.add(hashOf(step.run(), broker, queue)));
                 if (hasPosition && isInMemory) {
                     senders.arrivals().onDispatched(queue, broker, position, content, run, stored.recipients());
                 } else {

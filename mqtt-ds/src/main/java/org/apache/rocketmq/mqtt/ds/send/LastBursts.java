@@ -142,7 +142,8 @@ final class LastBursts {
                     List<MessageExt> messages = List.copyOf(pulled.messages());
                     messages.forEach(reader);
                     boolean goesOn = !messages.isEmpty()
-                            && isRecent(messages.get(0).getStoreTimestamp()) && (isOfFormerMaster(messages.get(0)) || broker.hadSlave());
+                            && isRecent(messages.get(0).getStoreTimestamp())
+                            && (isOfFormerMaster(messages.get(0)) || broker.hadSlave());
                     return pulled.next() > from && pulled.next() < to
                             ? read(queue, pulled.next(), to, reader).thenApply(rest -> goesOn)
                             : CompletableFuture.completedStage(goesOn);
@@ -171,7 +172,8 @@ final class LastBursts {
             return false; // [MQTT-4.3.1-1]
         }
         return isOfFormerMaster(stored)
-                || (broker.hadSlave() && (qos == Qos.AT_LEAST_ONCE || cluster.allBrokers().size() == 1));
+                || (broker.hadSlave()
+                        && (qos == Qos.AT_LEAST_ONCE || cluster.allBrokers().size() == 1));
     }
 
     private void noteEntry(MessageExt stored) {
@@ -184,9 +186,7 @@ final class LastBursts {
     private void note(MessageExt stored) {
         latestMillis = Math.max(latestMillis, stored.getStoreTimestamp());
         String burst = Reference.idIn(stored);
-        if (burst == null
-                || MessageCodec.isCopy(stored)
-                || BurstIds.isOfAny(burst, livingWriters)) {
+        if (burst == null || MessageCodec.isCopy(stored) || BurstIds.isOfAny(burst, livingWriters)) {
             return;
         }
         Message message = MessageCodec.decode(stored);

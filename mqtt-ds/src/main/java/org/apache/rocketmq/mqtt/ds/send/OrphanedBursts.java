@@ -118,8 +118,7 @@ public final class OrphanedBursts implements Duties.Duty {
             if (!acknowledgesAtSlave
                     && (last == null || last.generation != generation || !living.containsAll(last.livingWriters))) {
                 return Stages.inTurn(
-                                broker.startsOfGenerationsAfter(done),
-                                start -> restoreBefore(start, broker, living))
+                                broker.startsOfGenerationsAfter(done), start -> restoreBefore(start, broker, living))
                         .thenRun(() -> searches.put(broker, new Search(generation, living, since)));
             }
             return acknowledgesAtSlave || now - since > PATIENCE_NANOS
@@ -130,11 +129,7 @@ public final class OrphanedBursts implements Duties.Duty {
 
     private CompletionStage<Void> restoreBefore(long position, Broker broker, Set<String> living) {
         LastBursts last = new LastBursts(
-                senders.cluster(),
-                broker,
-                position,
-                senders.settings().storeTimeout(),
-                living);
+                senders.cluster(), broker, position, senders.settings().storeTimeout(), living);
         return last.find(directories.parents(), senders.settings()::dispatchTopicFor)
                 .thenCompose(bursts -> Stages.inTurn(
                         bursts.values(),

@@ -79,7 +79,9 @@ final class EarlierGatewaysTest {
                 .serve(Service.MESSAGES, (node, request) -> CompletableFuture.completedStage(request));
 
         CompletionStage<MessageNotices> received = protocol.send(
-                        "earlier", new MessageNotices(1, List.of(notice(new DispatchRun(1, true)), notice(new DispatchRun(1, false)))))
+                        "earlier",
+                        new MessageNotices(
+                                1, List.of(notice(new DispatchRun(1, true)), notice(new DispatchRun(1, false)))))
                 .thenApply(protocol::fromLink);
 
         assertThat(received)

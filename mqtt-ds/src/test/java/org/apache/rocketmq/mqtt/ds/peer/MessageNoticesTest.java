@@ -35,9 +35,21 @@ final class MessageNoticesTest {
                         new ArrivalNotice(OTHER, "brökér", 7, message),
                         new ArrivalNotice(QUEUE, "broker-b", 8, empty).inFeed(),
                         new ArrivalNotice(
-                                QUEUE, "broker-b", 163, message, new Part(63, 64, 64), false, new DispatchRun(1, false)),
+                                QUEUE,
+                                "broker-b",
+                                163,
+                                message,
+                                new Part(63, 64, 64),
+                                false,
+                                new DispatchRun(1, false)),
                         new ArrivalNotice(
-                                OTHER, "broker-b", 163, message, new Part(63, 1, 64), true, new DispatchRun(1L << 40, true))));
+                                OTHER,
+                                "broker-b",
+                                163,
+                                message,
+                                new Part(63, 1, 64),
+                                true,
+                                new DispatchRun(1L << 40, true))));
 
         MessageNotices decoded = MessageNotices.decode(notices.encode());
 

@@ -51,14 +51,14 @@ public final class MemoryBudget {
     }
 
     /** A store that counts its own messages in a budget, which the sessions then share. */
-    public interface Owner {
+    public interface Provider {
         MemoryBudget memory();
     }
 
     /** The budget of the store, or a new one if it has none. */
     public static MemoryBudget of(LightQueues queues, Meters meters) {
-        return queues instanceof Owner owner
-                ? owner.memory()
+        return queues instanceof Provider provider
+                ? provider.memory()
                 : ofGateway(Runtime.getRuntime().maxMemory() / 8, meters);
     }
 

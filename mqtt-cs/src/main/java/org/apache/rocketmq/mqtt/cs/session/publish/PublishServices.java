@@ -6,7 +6,7 @@ import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Observation;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
-import org.apache.rocketmq.mqtt.cs.compat.Formats;
+import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 
 /** What the publishers of a gateway share. Safe for any thread. */
 public record PublishServices(
@@ -18,7 +18,7 @@ public record PublishServices(
         PublishMeters meters,
         Observation observer) {
 
-    Formats formats() {
-        return Formats.of(ports);
+    UsableFeatures formats() {
+        return UsableFeatures.of(ports);
     }
 }

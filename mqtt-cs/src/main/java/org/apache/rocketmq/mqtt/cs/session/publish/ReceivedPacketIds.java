@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.Ack;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Publish;
 import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
-import org.apache.rocketmq.mqtt.cs.compat.Formats;
+import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ final class ReceivedPacketIds {
     private static final Pattern KEY_WITH_CHECKSUM = Pattern.compile("\\d+-\\d+-(\\p{XDigit}+)");
 
     private final ClientConnection connection;
-    private final Formats formats;
+    private final UsableFeatures formats;
     private final SessionWriter writer;
     private final long epoch;
     final AckQueue pubRecs;
@@ -74,7 +74,7 @@ final class ReceivedPacketIds {
      */
     record Received(String key, boolean isNew, @Nullable CompletionStage<Void> recorded) {}
 
-    ReceivedPacketIds(ClientConnection connection, Formats formats, SessionWriter writer, long epoch) {
+    ReceivedPacketIds(ClientConnection connection, UsableFeatures formats, SessionWriter writer, long epoch) {
         this.connection = connection;
         this.formats = formats;
         this.writer = writer;

@@ -12,14 +12,14 @@ import org.apache.rocketmq.mqtt.cs.Ports;
  * What sessions and groups may use, given the oldest release that can run in the cluster. No other class of the
  * protocols knows a {@link Feature}. An answer can only turn to the present format. Safe for any thread; cheap.
  */
-public record Formats(Nodes nodes) {
+public record UsableFeatures(Nodes nodes) {
     /** Why something is refused. */
     public static final String NOT_YET = Feature.NOT_YET;
 
     private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    public static Formats of(Ports ports) {
-        return new Formats(ports.nodes());
+    public static UsableFeatures of(Ports ports) {
+        return new UsableFeatures(ports.nodes());
     }
 
     public boolean hasNamedQueues() {
