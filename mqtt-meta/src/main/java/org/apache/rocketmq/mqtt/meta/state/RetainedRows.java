@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.LeavingRetained;
 import org.apache.rocketmq.mqtt.meta.command.Result;
@@ -108,10 +109,23 @@ record RetainedRows(
                 || command.atMillis() >= last.atMillis()
                 || (precedence != null
                         && precedence.rule() == Precedence.Rule.DELIVERED_SERVICE
-                        && last.kind() != LastWrite.Kind.SERVICE);
+                        && last.kind() != LastWrite.Kind.SERVICE
+                        && canStillDeliver(command.node()));
         return isLatest && charge(command) == null
                 ? replace(command, last, command.atMillis(), 0, LastWrite.Kind.SERVICE)
                 : Result.DONE;
+    }
+
+    /**
+     * A gateway sends a service's message to be retained, and is cut off. Its lease ends, and the next reader retains and
+     * delivers the message. A device retains a newer value, and then the first write arrives. No subscriber gets the
+     * service's message again, so it must not replace that value. See
+     * {@code PrecedenceTest#aServiceDoesNotReplaceADeviceAfterTheLeaseOfItsReaderHasEnded}.
+     *
+     * <p>Members of format 5 lack this rule, and all members must apply an entry alike.
+     */
+    private boolean canStillDeliver(String node) {
+        return transaction.node(node) != null || !transaction.head.uses(Feature.FORMAT_6);
     }
 
     /** A message or removal that is here is the same or newer, because the former home takes no further ones. */

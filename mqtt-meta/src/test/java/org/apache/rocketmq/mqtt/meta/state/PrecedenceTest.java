@@ -129,6 +129,15 @@ final class PrecedenceTest extends StateTestBase {
     }
 
     @Test
+    void aServiceDoesNotReplaceADeviceAfterTheLeaseOfItsReaderHasEnded() {
+        join("n2");
+        publish(connect("n2", "device", "offline"), "new");
+        writer.done("n1", new Command.LeaveNode("n1", 1));
+
+        assertThat(ofService(Rule.DELIVERED_SERVICE, 900)).isEqualTo(Result.DONE);
+    }
+
+    @Test
     void aMessageOfQos0OutlastsItsClaimUntilTheNextConnectionWrites() {
         Claim old = connect("n1", "c", "offline");
         Claim next = connect("n1", "c", "offline");
