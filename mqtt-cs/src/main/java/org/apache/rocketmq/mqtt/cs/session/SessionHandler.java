@@ -528,7 +528,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         // The DISCONNECT waits behind other packets. If this gateway died now, the metadata would publish the will, so
         // it is told at once [MQTT-3.14.4-3].
         // (PacketOrderTest#aDisconnectThatWaitsTellsTheMetadataOfTheDiscardedWill_MQTT_3_14_4_3)
-        if (reason.discardsWill() && !hasEnded()) { // the gateway may fail while the DISCONNECT waits [MQTT-3.14.4-3]
+        if (reason.discardsWill() && !hasEnded()) {
             ownership.discardWill();
         }
     }

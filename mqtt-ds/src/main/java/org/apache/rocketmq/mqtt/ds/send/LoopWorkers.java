@@ -19,7 +19,7 @@ final class LoopWorkers<K, T> {
     abstract static class Worker<T> {
         final OwnerLoop loop;
         private volatile long posted; // changed only while the map computes its key
-        private long taken; // an worker without a pause can pass 2^32 items within a day
+        private long taken; // a worker without a pause can pass 2^32 items within a day
 
         Worker(OwnerLoop loop) {
             this.loop = loop;
