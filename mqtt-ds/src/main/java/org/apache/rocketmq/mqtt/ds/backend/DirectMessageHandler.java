@@ -84,7 +84,7 @@ record DirectMessageHandler(
 
     @Override
     public CompletionStage<Void> handle(MessageExt stored, boolean again, QueueDispatcher queue) {
-        CompletionStage<Void> done = queue.retain(retained, stored, again)
+        CompletionStage<Void> done = queue.retain(retained, stored)
                 .thenCombine(receipts.expect(stored, queue.assignment()), (kept, expected) -> null)
                 .thenCombine(deliver(stored, again, queue), (kept, delivered) -> null);
         return topics.isRoutedOutsideItsParent(stored) || topics.needsReaderOfAllTopics(queue.broker(), stored)

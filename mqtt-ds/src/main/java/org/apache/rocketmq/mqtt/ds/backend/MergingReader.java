@@ -531,6 +531,8 @@ final class MergingReader {
             if (before >= 0 && before < each.startOfGeneration()) {
                 marks.put(each, each.startOfGeneration() - 1);
             } else if (each.answers() || each.mark() != before) {
+                // This broker may have got entries of the batch. A silent broker whose mark has not moved has got none.
+                // With its mark, the stored checkpoint would wait for a slave that may never report.
                 marks.put(each, each.mark());
             }
         }

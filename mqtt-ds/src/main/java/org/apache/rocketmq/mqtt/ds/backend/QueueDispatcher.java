@@ -161,7 +161,7 @@ final class QueueDispatcher implements QueueHandler {
     }
 
     /** Retains a message that asks for it, before it is added to any queue. */
-    CompletionStage<Void> retain(RetainedMessageWriter writer, MessageExt stored, boolean again) {
+    CompletionStage<Void> retain(RetainedMessageWriter writer, MessageExt stored) {
         Message message = writer.toRetain(stored);
         if (message == null) {
             return CompletableFuture.completedStage(null);
@@ -169,7 +169,7 @@ final class QueueDispatcher implements QueueHandler {
         OpenBatch open = openBatch();
         open.retained = open.retained == null ? new RetainedBatch(writer) : open.retained;
         retainedAtMillis = Math.max(retainedAtMillis, stored.getStoreTimestamp());
-        open.retained.add(stored, message, retainedAtMillis, again);
+        open.retained.add(stored, message, retainedAtMillis);
         open.awaited.complete(null);
         return open.done;
     }
@@ -372,7 +372,9 @@ final class QueueDispatcher implements QueueHandler {
             if (fresh.size() < all.size()) {
                 all.stream().filter(each -> !fresh.contains(each)).forEach(each -> retained.remove(each.stored()));
             }
-            return retained.retain(fresh, assignment, store::routedTo);
+            return needed(fresh)
+                    .thenAccept(retained::willDeliver)
+                    .thenCompose(searched -> retained.retain(fresh, assignment, store::routedTo));
         });
     }
 

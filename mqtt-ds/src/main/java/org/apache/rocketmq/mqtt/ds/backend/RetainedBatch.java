@@ -33,8 +33,8 @@ final class RetainedBatch {
     private static final class Item {
         final Message message;
         final long atMillis;
-        final boolean again;
-        boolean hasReceivers;
+        /** Whether subscribers will get the message after it is retained. */
+        boolean isToDeliver;
 
         @Nullable
         Dispatch routed;
@@ -46,10 +46,9 @@ final class RetainedBatch {
 
         long revision;
 
-        Item(Message message, long atMillis, boolean again) {
+        Item(Message message, long atMillis) {
             this.atMillis = atMillis;
             this.message = message;
-            this.again = again;
         }
 
         void finish() {
@@ -66,8 +65,8 @@ final class RetainedBatch {
         this.writer = writer;
     }
 
-    void add(MessageExt stored, Message message, long atMillis, boolean again) {
-        items.put(stored, new Item(message, atMillis, again));
+    void add(MessageExt stored, Message message, long atMillis) {
+        items.put(stored, new Item(message, atMillis));
     }
 
     boolean has(MessageExt stored) {
@@ -92,11 +91,27 @@ final class RetainedBatch {
 
     void onDispatch(Dispatch dispatch, boolean isForFilters) {
         Item item = Objects.requireNonNull(items.get(dispatch.stored()));
-        item.hasReceivers |= !dispatch.queues().isEmpty();
         if (isForFilters
                 && item.routed == null
                 && MessageCodec.queueNames(dispatch.stored()).isEmpty()) {
             item.routed = dispatch;
+        }
+    }
+
+    /**
+     * Notes the messages that light queues certainly lack. A device may have retained a newer value before this reader
+     * came to such a message. Subscribers then get the service's message last, so it must also be the retained one. A
+     * message that an earlier reader has delivered must not replace that value. See
+     * {@code QueueDispatcherTest#aMessageThatIsReadLateIsRetainedLastOnlyIfSubscribersGetItLast}.
+     *
+     * @param searched the messages after the search for entries of an earlier reader
+     */
+    void willDeliver(List<Dispatch> searched) {
+        for (Dispatch each : searched) {
+            Item item = items.get(each.stored());
+            if (item != null && !each.again() && !each.queues().isEmpty()) {
+                item.isToDeliver = true;
+            }
         }
     }
 
@@ -123,8 +138,7 @@ final class RetainedBatch {
             item.finish();
             RetainedOrder.Write write = writer.order.newWrite(item.message.topic(), this);
             item.write = write;
-            Precedence.Rule rule =
-                    item.hasReceivers && !item.again ? Precedence.Rule.DELIVERED_SERVICE : Precedence.Rule.SERVICE;
+            Precedence.Rule rule = item.isToDeliver ? Precedence.Rule.DELIVERED_SERVICE : Precedence.Rule.SERVICE;
             puts.add(writer.put(write, item.message, item.atMillis, rule)
                     .thenAccept(
                             revision -> { // a repetition follows, or yields to, the first attempt

@@ -214,6 +214,8 @@ final class Feed {
     /**
      * Shows the entries that are not yet handed over, while they may wait for the broker's boundary. The listener still
      * gets them later. The caller repeats the call to see newer entries, and after a failure.
+     *
+     * <p>A gateway without the metadata cannot learn the boundary, but must find the notice that its lease has ended.
      */
     void preview(Consumer<MessageExt> viewer) {
         owner.execute(() -> {

@@ -20,6 +20,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.sysflag.MessageSysFlag;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.internal.port.Precedence;
 import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder.Put;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
@@ -66,6 +67,7 @@ final class QueueDispatcherTest {
     private final Checkpoint checkpoint = new Checkpoint();
     private final List<Checkpoint> checkpoints = new ArrayList<>(List.of(checkpoint));
     private final List<Long> retainedAt = new ArrayList<>();
+    private final List<Precedence.Rule> rules = new ArrayList<>();
     private RepeatedSends repeats = newRepeats();
     private long subscribedAt = START;
     private int count;
@@ -860,6 +862,24 @@ final class QueueDispatcherTest {
         assertThat(received("t/+")).containsExactly("0", "3");
     }
 
+    /** Both readers begin behind the message, so neither knows whether it was added before. */
+    @Test
+    void aMessageThatIsReadLateIsRetainedLastOnlyIfSubscribersGetItLast() {
+        direct = new Checkpoint();
+        subscribe("t/a");
+        withRetain(send("t/a", 10));
+        start();
+        dispatch();
+
+        direct = new Checkpoint();
+        checkpoint.next = broker.counted(0);
+        start();
+        dispatch();
+
+        assertThat(received("t/a")).containsExactly("0");
+        assertThat(rules).containsExactly(Precedence.Rule.DELIVERED_SERVICE, Precedence.Rule.SERVICE);
+    }
+
     @Test
     void retainsInTheOrderOfTheLogIfItsTimesGoBack() {
         direct = new Checkpoint();
@@ -999,6 +1019,7 @@ final class QueueDispatcherTest {
         if (direct != null) {
             RetainedOrder order = new RetainedOrder(
                     (message, origin, precedence) -> {
+                        rules.add(precedence.rule());
                         retainedAt.add(((Origin.Backend) origin).storedAtMillis());
                         return CompletableFuture.completedStage(
                                 new Put(message.topic().value().equals("t/outdated") ? 0 : retainedAt.size(), false));
