@@ -861,7 +861,7 @@ final class TakeoverTest {
         if (isNextHere) {
             here.open().send(connect("c"));
         } else {
-            takeOver(1_000);
+            CompletionStage<Payload> unusedAnswer = takeOver(1_000);
         }
 
         assertThat(fakes.releases.size()).isEqualTo(releases);
