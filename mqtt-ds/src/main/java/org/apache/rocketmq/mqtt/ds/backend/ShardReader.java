@@ -87,8 +87,13 @@ final class ShardReader implements ShardAssignment {
                 context.pullTerms(),
                 new SharedReaders(this::awaitsHandler, this::refreshTopic));
         Predicate<String> allowed = inShard.and(context.allowed());
-        routed = new TopicReaders(context.cluster(), allowed, shard, context.routedHandler());
+        routed = new TopicReaders(context.cluster(), allowed, this::hasOwnFilters, shard, context.routedHandler());
         direct = new TopicReaders(context.cluster(), allowed.and(context.direct()), shard, context.directHandler());
+    }
+
+    /** In this order, because a level stops waiting before it has its demand. */
+    private boolean hasOwnFilters(String topic) {
+        return context.levels().isWaiting(topic) || context.levels().demandOf(topic) != null;
     }
 
     /** A SUBACK waits until this gateway has the route, but not for its reader. Any thread. */
@@ -210,7 +215,7 @@ final class ShardReader implements ShardAssignment {
             discoverTopics();
         } else {
             direct.readIfWanted(topic);
-            routed.read(topic, from);
+            routed.readWithNamespace(topic, from);
         }
     }
 
@@ -226,6 +231,8 @@ final class ShardReader implements ShardAssignment {
             known.stream()
                     .filter(each -> AgreedStartPoints.allBeside(each).equals(topic) && !isSubscribed(each))
                     .forEach(this::unsubscribedNow);
+        } else if (context.cluster().routes().listed().contains(topic)) {
+            routed.readIfWanted(topic); // its namespace may have waited for a start that does not come now
         }
         if (inShard.test(topic) && !isSubscribed(topic)) {
             unsubscribedNow(topic);

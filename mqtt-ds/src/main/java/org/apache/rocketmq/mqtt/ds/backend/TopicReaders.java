@@ -32,6 +32,7 @@ final class TopicReaders {
 
     private final Cluster cluster;
     private final Predicate<String> allowed;
+    private final Predicate<String> hasOwnStart;
     private final ShardContext context;
     private final BackendMessageHandler handler;
     private final Map<String, TopicReader> readers = new ConcurrentHashMap<>();
@@ -43,6 +44,17 @@ final class TopicReaders {
 
     /** @param allowed topics to read when all are wanted */
     TopicReaders(Cluster cluster, Predicate<String> allowed, ShardContext context, BackendMessageHandler handler) {
+        this(cluster, allowed, topic -> false, context, handler);
+    }
+
+    /** @param hasOwnStart topics for which {@link #readWithNamespace} is going to be called */
+    TopicReaders(
+            Cluster cluster,
+            Predicate<String> allowed,
+            Predicate<String> hasOwnStart,
+            ShardContext context,
+            BackendMessageHandler handler) {
+        this.hasOwnStart = hasOwnStart;
         this.cluster = cluster;
         this.allowed = allowed;
         this.context = context;
@@ -60,6 +72,19 @@ final class TopicReaders {
             readers.put(topic, reader);
             reader.refresh();
         }
+    }
+
+    /**
+     * Reads a topic that has subscriptions of its own, from the earlier of its own start and that of its namespace.
+     *
+     * <p>A device subscribes to {@code b/#} before the topic exists. The topic is created and gets a message, and then
+     * another device subscribes to {@code #}. If the reader began at the start of that second subscription, the first
+     * device would lose the message. So such a topic is not read until its own start is known. See
+     * {@code ShardReaderTest#aNewTopicIsReadFromTheEarlierOfItsOwnStartAndThatOfItsNamespace}.
+     */
+    void readWithNamespace(String topic, TopicStart own) {
+        TopicStart ofAll = namespacesFrom.get(AgreedStartPoints.allBeside(topic));
+        read(topic, ofAll == null ? own : own.earlier(ofAll));
     }
 
     /** Any thread. */
@@ -116,7 +141,7 @@ final class TopicReaders {
 
     void readIfWanted(String topic) {
         TopicStart from = allFrom == null ? namespacesFrom.get(AgreedStartPoints.allBeside(topic)) : allFrom;
-        if (from != null && allowed.test(topic)) {
+        if (from != null && allowed.test(topic) && !hasOwnStart.test(topic)) {
             read(topic, from);
         }
     }

@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -33,6 +34,8 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** Forgetting of topics without subscriptions, and failed saves. The cluster is not connected. */
@@ -61,6 +64,24 @@ final class ShardReaderTest {
         begun().forgetUnsubscribed();
         assertThat(saved()).containsEntry(CHECKPOINT, 7L);
         assertThat(levels.demandOf("t")).isNotNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 20", "20, 10"})
+    void aNewTopicIsReadFromTheEarlierOfItsOwnStartAndThatOfItsNamespace(long own, long ofNamespace) {
+        ShardReader reader = begun();
+        levels.add("new");
+        reader.routed.readNamespace(
+                AgreedStartPoints.allBeside("new"),
+                new TopicStart(new StartPoint(Map.of("broker-a", ofNamespace)), false));
+        reader.routed.onTopics(Set.of("new"));
+
+        subscribed.add("new", new StartPoint(Map.of("broker-a", own)));
+        reader.subscribed("new");
+
+        assertThat(reader.routed.startOf("new"))
+                .extracting(start -> start.from().marks())
+                .isEqualTo(Map.of("broker-a", 10L));
     }
 
     @Test
