@@ -142,8 +142,9 @@ final class Cursor {
 
     /**
      * The offset behind the last entry that was passed, from which the next connection counts expired messages. It is
-     * -1 while no entry from the start position on was passed. It is also -1 with buckets, whose offsets count the
-     * entries of others. See {@code QueueDeliveryTest#storesThePositionBehindTheEntriesOfOthersInABucket}.
+     * -1 until the cursor has passed an entry at or behind its start. It is also -1 with a bucket, because the offsets
+     * of a bucket also count the entries of other light queues.
+     * See {@code QueueDeliveryTest#storesThePositionBehindTheEntriesOfOthersInABucket}.
      */
     long reachedOffset() {
         return sentUpTo > from && !queue.mayHaveEntriesOfOthers() ? sentUpToOffset : -1;
@@ -603,7 +604,7 @@ final class Cursor {
         hasOffset = true;
         state = State.LOCATED;
         retryDelay = context.loop.settings.retryMin();
-        // An answer that comes at once arrives inside seekNext or fetch, whose caller goes on by itself.
+        // If the store has answered during seekNext or fetch, their caller continues, and needs no onReady.
         if (!requesting) {
             listener.onReady();
         }

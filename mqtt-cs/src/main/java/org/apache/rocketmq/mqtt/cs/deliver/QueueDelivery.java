@@ -629,8 +629,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     /**
-     * The first overlapping queue that has yet to read a message; null if there is none. A paused queue would never get
-     * its turn to read, and a queue whose next position is later has passed the message.
+     * The first overlapping queue that has yet to read a message; null if there is none. A paused queue is left out,
+     * because it does not read. So is a queue that has passed the message.
      */
     private static @Nullable QueueDelivery firstWithout(StoredMessage next, List<QueueDelivery> others) {
         for (QueueDelivery overlap : others) {
@@ -683,8 +683,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     /**
-     * Skips the copies in the retry queue whose originals the client has acknowledged late. Only this connection knows
-     * of the acknowledgement. If a copy waited for its turn and the connection ended, the next connection would get it.
+     * Skips a copy in the retry queue if the client has acknowledged the original message late. Only this connection
+     * knows of that acknowledgement. If the copy were left in the queue, the next connection would get it.
      * See {@code AckTimeoutsTest#theNextConnectionGetsNoCopyOfAMessageAcknowledgedLate}.
      */
     private void skipUnwantedCopies() {

@@ -34,7 +34,7 @@ final class RecordedAhead {
     private final Runnable onEmpty;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
-    /** The sources whose next message has QoS 0, while too many of these wait. */
+    /** Sources that must wait with a message of QoS 0, because a whole window of such messages waits here. */
     private final Map<MessageSource, Runnable> heldUp = new LinkedHashMap<>(0);
 
     private int atMostOnce;
