@@ -20,9 +20,9 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
-import org.apache.rocketmq.mqtt.cs.group.QueueMember;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
+import org.apache.rocketmq.mqtt.cs.queue.QueueMember;
 import org.jspecify.annotations.Nullable;
 
 /** Owns the consumers of one channel, and lets them send while the client has room. Event loop only. */

@@ -16,7 +16,7 @@ import org.apache.rocketmq.mqtt.amqp.mapping.DeathHeaders;
 import org.apache.rocketmq.mqtt.common.internal.topic.TenantMessages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
-import org.apache.rocketmq.mqtt.cs.group.QueueMember;
+import org.apache.rocketmq.mqtt.cs.queue.QueueMember;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the messages of one channel, and keeps them by delivery tag until the client answers. Event loop only. */

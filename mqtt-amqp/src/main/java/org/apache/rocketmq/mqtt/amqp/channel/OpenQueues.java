@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
-import org.apache.rocketmq.mqtt.cs.group.QueueMember;
+import org.apache.rocketmq.mqtt.cs.queue.QueueMember;
 import org.apache.rocketmq.mqtt.cs.session.ServiceSession;
 
 /**

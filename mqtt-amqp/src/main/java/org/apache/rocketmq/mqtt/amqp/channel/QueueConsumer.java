@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
-import org.apache.rocketmq.mqtt.cs.group.QueueMember;
+import org.apache.rocketmq.mqtt.cs.queue.QueueMember;
 import org.apache.rocketmq.mqtt.cs.session.ServiceSession;
 import org.jspecify.annotations.Nullable;
 

@@ -30,10 +30,10 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
 import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
-import org.apache.rocketmq.mqtt.cs.group.QueueMember;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer.Result;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
+import org.apache.rocketmq.mqtt.cs.queue.QueueMember;
 import org.apache.rocketmq.mqtt.cs.session.ServiceSession;
 import org.jspecify.annotations.Nullable;
 

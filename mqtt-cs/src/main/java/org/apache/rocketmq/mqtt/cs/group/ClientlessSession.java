@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * connection of any other gateway. Owns the claim, the writer and the routes until it ends. Event loop only.
  */
 public abstract class ClientlessSession implements SessionOwner {
-    protected final GroupServices loop;
-    protected final LightQueues queues;
+    public final GroupServices loop;
+    public final LightQueues queues;
 
     private final GroupClaim ownership;
     private final Set<TopicFilter> routed = new LinkedHashSet<>();
@@ -78,7 +78,7 @@ public abstract class ClientlessSession implements SessionOwner {
     }
 
     /** From {@link #begin} to the end. */
-    protected boolean isOpen() {
+    public boolean isOpen() {
         return phase == Phase.OPEN;
     }
 
@@ -91,11 +91,11 @@ public abstract class ClientlessSession implements SessionOwner {
         return !hasEnded() && ownership.isCurrent();
     }
 
-    protected SessionWriter writer() {
+    public SessionWriter writer() {
         return Objects.requireNonNull(writer);
     }
 
-    protected <T> void call(Supplier<CompletionStage<T>> port, Consumer<? super T> then) {
+    public <T> void call(Supplier<CompletionStage<T>> port, Consumer<? super T> then) {
         PortCall.call(this, port, then, this::failed);
     }
 
@@ -114,7 +114,7 @@ public abstract class ClientlessSession implements SessionOwner {
     }
 
     /** Takes a route that was added for this session. */
-    void keepRoute(TopicFilter filter) {
+    protected void keepRoute(TopicFilter filter) {
         if (!isOpen() || !routed.add(filter)) {
             loop.ports().routes().remove(filter);
         }
@@ -124,7 +124,7 @@ public abstract class ClientlessSession implements SessionOwner {
         return routed.contains(filter);
     }
 
-    void removeRouteForGood(TopicFilter filter) {
+    protected void removeRouteForGood(TopicFilter filter) {
         if (routed.remove(filter)) {
             loop.ports().routes().removeForGood(filter);
         }

@@ -62,12 +62,12 @@ final class FilterSession extends GroupSession {
 
     /** The members have time-outs of their own, so the group repeats nothing. */
     @Override
-    Receiver receiver() {
+    protected Receiver receiver() {
         return new Receiver(name.session(), MAX_IN_FLIGHT, false, false, false, false);
     }
 
     @Override
-    void startReading(SessionState stored) {
+    protected void startReading(SessionState stored) {
         List<SessionChange> first = firstChanges(stored);
         SessionState state = stored.after(first);
         first.forEach(writer()::add);
@@ -166,7 +166,7 @@ final class FilterSession extends GroupSession {
     }
 
     @Override
-    void ready(List<Delivery> inflight) {
+    protected void ready(List<Delivery> inflight) {
         super.ready(inflight);
         isReady = true;
         handover = null;
@@ -246,7 +246,7 @@ final class FilterSession extends GroupSession {
     }
 
     @Override
-    long lastMemberLeft(boolean isAbandoned) {
+    protected long lastMemberLeft(boolean isAbandoned) {
         return Math.max(
                 expirySeconds(isAbandoned),
                 handover == null ? 0 : handover.secondsLeft(loop.host().millis()));
@@ -265,7 +265,7 @@ final class FilterSession extends GroupSession {
     }
 
     @Override
-    void stopReading() {
+    protected void stopReading() {
         if (handover != null) {
             writer().add(GroupFields.setHandover(handover));
         }

@@ -80,12 +80,17 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     private volatile GroupStatus status;
 
     /**
+     * @param ofQueue null for a shared subscription
      * @param onUsedElsewhere called when other gateways begin to have members or a queue has work of its own, and when that ends
      * @param onLost called once if another gateway takes the session, or it cannot be read
      */
     GroupHolder(
-            GroupName name, GroupServices loop, GroupPeers peers, Consumer<Boolean> onUsedElsewhere, Runnable onLost) {
-
+            GroupName name,
+            GroupServices loop,
+            GroupPeers peers,
+            @Nullable QueueFactory ofQueue,
+            Consumer<Boolean> onUsedElsewhere,
+            Runnable onLost) {
         this.name = name;
         this.loop = loop;
         this.peers = peers;
@@ -93,12 +98,12 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         this.onUsedElsewhere = onUsedElsewhere;
         this.onLost = onLost;
         this.status = GroupStatus.idle(name);
-        if (name.isQueue()) {
-            QueueSession queue = new QueueSession(name, loop, this);
+        if (ofQueue != null) {
             this.dispatcher = GroupDispatcher.ofQueue(
                     loop.host(), this, loop::nanoTime, loop.delivery().cache().budget());
-            this.rules = new QueueRequests(queue, dispatcher);
-            this.session = queue;
+            QueueFactory.Parts queue = ofQueue.create(name, loop, this, dispatcher);
+            this.rules = queue.rules();
+            this.session = queue.session();
         } else {
             this.dispatcher = new GroupDispatcher(
                     loop.host(),

@@ -8,7 +8,7 @@ import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 
 /** What a named queue adds to the holder of a group. The defaults are those of a shared subscription. Event loop only. */
-interface GroupRules {
+public interface GroupRules {
     GroupRules OF_SUBSCRIPTION = new GroupRules() {};
 
     /** Returns whether a new member may get messages. */

@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -35,14 +36,14 @@ import org.slf4j.LoggerFactory;
  * One connection of a group to its stored session. It continues at the stored position, and stores which messages are
  * in flight. A subclass chooses the light queues that are read. Event loop only.
  */
-abstract class GroupSession extends ClientlessSession implements Outlet {
+public abstract class GroupSession extends ClientlessSession implements Outlet {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupSession.class);
 
     /** Most messages that the members of a group have not finished. */
-    static final int MAX_IN_FLIGHT = 4_096;
+    public static final int MAX_IN_FLIGHT = 4_096;
 
-    final GroupName name;
+    public final GroupName name;
 
     private final Listener listener;
 
@@ -53,7 +54,7 @@ abstract class GroupSession extends ClientlessSession implements Outlet {
     private boolean writable = true;
 
     /** Called on the event loop. */
-    interface Listener {
+    public interface Listener {
         /**
          * The session begins to deliver.
          *
@@ -68,7 +69,7 @@ abstract class GroupSession extends ClientlessSession implements Outlet {
         void lost(GroupSession session, End reason);
     }
 
-    GroupSession(GroupName name, GroupServices loop, Listener listener, long expirySeconds) {
+    protected GroupSession(GroupName name, GroupServices loop, Listener listener, long expirySeconds) {
         super(loop, name.session(), expirySeconds);
         this.name = name;
         this.listener = listener;
@@ -81,20 +82,20 @@ abstract class GroupSession extends ClientlessSession implements Outlet {
         startReading(stored);
     }
 
-    abstract Receiver receiver();
+    protected abstract Receiver receiver();
 
     /** The session is claimed. Must lead to {@link #ready} or {@link #failed}. */
-    abstract void startReading(SessionState stored);
+    protected abstract void startReading(SessionState stored);
 
     /** The session ends after {@link #startReading}. Changes are still stored. */
-    abstract void stopReading();
+    protected abstract void stopReading();
 
     /**
      * Returns for how many seconds the store keeps the session from now on.
      *
      * @param isAbandoned false if members may be on their way, or out of reach
      */
-    abstract long lastMemberLeft(boolean isAbandoned);
+    protected abstract long lastMemberLeft(boolean isAbandoned);
 
     /** The order that a member has asked for since the session exists. */
     OrderBy order() {
@@ -116,15 +117,15 @@ abstract class GroupSession extends ClientlessSession implements Outlet {
     /** Leaves a {@link GroupHandover}. To be called just before the session is closed. */
     void handOver(Map<Long, Long> moves, List<PendingMessage> unfinished) {}
 
-    SessionDelivery delivery() {
+    public SessionDelivery delivery() {
         return Objects.requireNonNull(delivery);
     }
 
-    void ready(List<Delivery> inflight) {
+    protected void ready(List<Delivery> inflight) {
         listener.ready(this, inflight.stream().map(Delivery::source).collect(Collectors.toSet()));
     }
 
-    void passToMembers(OutgoingMessage outgoing, long expiresAtMillis, boolean isRedelivered, int returns) {
+    protected void passToMembers(OutgoingMessage outgoing, long expiresAtMillis, boolean isRedelivered, int returns) {
         listener.received(new GroupMessage(
                 Objects.requireNonNull(claim),
                 outgoing.packetId(),
@@ -141,12 +142,21 @@ abstract class GroupSession extends ClientlessSession implements Outlet {
                 returns));
     }
 
+    /** See {@link GroupFields#pseudoFilter}. */
+    protected SessionChange pseudoFilter(TopicFilter filter, boolean isSet) {
+        return fields().pseudoFilter(filter, isSet);
+    }
+
+    public long nanoTime() {
+        return loop.nanoTime();
+    }
+
     GroupFields fields() {
         return new GroupFields(queues);
     }
 
     /** The messages behind the last one that was received. Only while the session {@linkplain #isOpen is open}. */
-    Unread unread() {
+    protected Unread unread() {
         return DeliveryReport.unread(delivery());
     }
 
@@ -166,7 +176,7 @@ abstract class GroupSession extends ClientlessSession implements Outlet {
     }
 
     /** Whether the session may deliver further messages. */
-    void setWritable(boolean now) {
+    public void setWritable(boolean now) {
         boolean continues = now && !writable;
         writable = now;
         if (continues && delivery != null) {
@@ -186,23 +196,23 @@ abstract class GroupSession extends ClientlessSession implements Outlet {
     }
 
     /** A member has finished a message. */
-    void finished(GroupMessage message) {
+    protected void finished(GroupMessage message) {
         if (isOpen() && message.packetId() != 0 && isOfThisSession(message)) {
             delivery().pubComp(message.packetId());
         }
     }
 
     /** Returns false if the message is dropped, and must be {@link #finished}. Only a named queue has dead letters. */
-    boolean makeDeadLetter(GroupMessage message, Death death) {
+    protected boolean makeDeadLetter(GroupMessage message, Death death) {
         return false;
     }
 
     /** How many messages in flight wait for their dead letters. */
-    int dyingCount() {
+    public int dyingCount() {
         return 0;
     }
 
-    boolean isOfThisSession(GroupMessage message) {
+    protected boolean isOfThisSession(GroupMessage message) {
         Delivery sent = delivery == null ? null : delivery.inFlight(message.packetId());
         return sent != null && sent.source().equals(message.source());
     }

@@ -52,6 +52,7 @@ public final class LocalGroup implements SharedGroup {
     private final Consumer<LocalGroup> onEndOfUse;
     private final GroupName name;
     private final GroupServices loop;
+    private final @Nullable QueueFactory ofQueue;
     private final Map<GroupMember, Membership> members = new LinkedHashMap<>();
     /** The members that have not left, for any thread. */
     private final Map<GroupMember, Membership> known = new ConcurrentHashMap<>();
@@ -71,6 +72,7 @@ public final class LocalGroup implements SharedGroup {
     private long connectedAt;
 
     /**
+     * @param ofQueue null for a shared subscription
      * @param onUse called when other gateways begin to need the group
      * @param onEndOfUse called when they stop to need it, and when a member leaves
      */
@@ -78,10 +80,11 @@ public final class LocalGroup implements SharedGroup {
             GroupName name,
             GroupServices loop,
             GroupPeers peers,
+            @Nullable QueueFactory ofQueue,
             Consumer<LocalGroup> onUse,
             Consumer<LocalGroup> onEndOfUse) {
         this.peers = peers;
-
+        this.ofQueue = ofQueue;
         this.onUse = onUse;
         this.onEndOfUse = onEndOfUse;
         this.name = name;
@@ -161,7 +164,7 @@ public final class LocalGroup implements SharedGroup {
     /** @param node the gateway that holds the group; null if none does */
     private void connect(@Nullable String node) {
         GroupConnection started = node == null
-                ? new GroupHolder(name, loop, peers, this::usedElsewhere, this::lost)
+                ? new GroupHolder(name, loop, peers, ofQueue, this::usedElsewhere, this::lost)
                 : new RemoteGroup(name, node, loop, peers, this::lost);
         LOG.debug("group={} held by {}", name, node == null ? "this gateway" : node);
         connection = started;

@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.group.request.GroupAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
+import org.jspecify.annotations.Nullable;
 
 /** The groups with members on this gateway, and those that it reads for members on other gateways. Safe for any thread. */
 public final class SharedGroups {
@@ -74,13 +75,22 @@ public final class SharedGroups {
     /**
      * Opens a group for one more member, until this one {@linkplain LocalGroup#leave leaves}.
      *
+     * @param name of a shared subscription; the members of a named queue use {@link QueueGroup#open}
      * @param loop event loop for the group if this is its first member here
      */
     public LocalGroup open(GroupName name, GroupServices loop) {
+        if (name.isQueue()) {
+            throw new IllegalArgumentException("group: " + name + " (expected: a shared subscription)");
+        }
+        return open(name, loop, null);
+    }
+
+    /** @param ofQueue null for a shared subscription */
+    LocalGroup open(GroupName name, GroupServices loop, @Nullable QueueFactory ofQueue) {
         return groups.compute(
                         name,
                         (key, entry) -> entry == null
-                                ? new Entry(new LocalGroup(name, loop, peers, this::use, this::endUse), 1)
+                                ? new Entry(new LocalGroup(name, loop, peers, ofQueue, this::use, this::endUse), 1)
                                 : new Entry(entry.group, entry.uses + 1))
                 .group;
     }

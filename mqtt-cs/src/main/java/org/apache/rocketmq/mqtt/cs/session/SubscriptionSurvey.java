@@ -28,7 +28,7 @@ import org.apache.rocketmq.mqtt.common.port.ConnectedClients.Subscriber;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedSubscription;
 import org.apache.rocketmq.mqtt.cs.group.GroupName;
-import org.apache.rocketmq.mqtt.cs.group.QueueMember;
+import org.apache.rocketmq.mqtt.cs.queue.QueueMember;
 import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
 import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscriptionState;
 import org.jspecify.annotations.Nullable;

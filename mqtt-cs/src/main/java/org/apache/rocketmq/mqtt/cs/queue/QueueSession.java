@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.group;
+package org.apache.rocketmq.mqtt.cs.queue;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -42,6 +42,10 @@ import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
 import org.apache.rocketmq.mqtt.cs.deliver.position.StartPoints;
+import org.apache.rocketmq.mqtt.cs.group.Death;
+import org.apache.rocketmq.mqtt.cs.group.GroupName;
+import org.apache.rocketmq.mqtt.cs.group.GroupServices;
+import org.apache.rocketmq.mqtt.cs.group.GroupSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,12 +102,12 @@ final class QueueSession extends GroupSession {
     }
 
     @Override
-    Receiver receiver() {
+    protected Receiver receiver() {
         return Receiver.ofNamedQueue(name.session(), MAX_IN_FLIGHT);
     }
 
     @Override
-    void startReading(SessionState stored) {
+    protected void startReading(SessionState stored) {
         notes = new InflightNotes(writer(), stored);
         dying = new DyingMessages(this, notes);
         unseen = notes.takeUnseen(stored.inflight());
@@ -113,7 +117,7 @@ final class QueueSession extends GroupSession {
             resumed.complete(null);
             return;
         }
-        writer().add(fields().pseudoFilter(QueueDefinition.IN_USE, true));
+        writer().add(pseudoFilter(QueueDefinition.IN_USE, true));
         call(
                 () -> Stages.all(definition.filters().stream()
                                 .map(this::addRoute)
@@ -155,7 +159,7 @@ final class QueueSession extends GroupSession {
     }
 
     @Override
-    boolean makeDeadLetter(GroupMessage message, Death death) {
+    protected boolean makeDeadLetter(GroupMessage message, Death death) {
         if (!isOpen() || !isOfThisSession(message)) {
             return true; // it is deleted, or the next holder has it
         }
@@ -176,7 +180,7 @@ final class QueueSession extends GroupSession {
     }
 
     @Override
-    int dyingCount() {
+    public int dyingCount() {
         return dying == null ? 0 : dying.size();
     }
 
@@ -194,7 +198,7 @@ final class QueueSession extends GroupSession {
     }
 
     @Override
-    void finished(GroupMessage message) {
+    protected void finished(GroupMessage message) {
         if (isOpen() && isOfThisSession(message)) {
             notes().remove(message.packetId());
             delivery().pubComp(message.packetId());
@@ -232,7 +236,7 @@ final class QueueSession extends GroupSession {
     }
 
     @Override
-    void setWritable(boolean now) {
+    public void setWritable(boolean now) {
         super.setWritable(now);
         if (now && holdsBrokerBack && isOpen()) {
             holdsBrokerBack = false;
@@ -340,7 +344,7 @@ final class QueueSession extends GroupSession {
     }
 
     @Override
-    Unread unread() {
+    protected Unread unread() {
         QueueDefinition queue = definition();
         long now = loop.host().millis();
         return queue == null
@@ -353,7 +357,7 @@ final class QueueSession extends GroupSession {
         if (policy().limitsLength() && isOpen()) {
             return length().messages();
         }
-        return loop.nanoTime() - countedAtNanos < COUNT_NANOS ? Math.max(0, countedUpTo - taken) : 0;
+        return nanoTime() - countedAtNanos < COUNT_NANOS ? Math.max(0, countedUpTo - taken) : 0;
     }
 
     /** The messages that the session has not taken yet. */
@@ -364,7 +368,7 @@ final class QueueSession extends GroupSession {
                     .count()
                     .thenApply(total -> {
                         countedUpTo = takenBefore + total.messages();
-                        countedAtNanos = loop.nanoTime();
+                        countedAtNanos = nanoTime();
                         return total;
                     });
         }
@@ -446,7 +450,7 @@ final class QueueSession extends GroupSession {
 
     private void add(TopicFilter filter, StartPoint from) {
         if (QueueDefinition.isPseudoFilter(filter)) {
-            writer().add(fields().pseudoFilter(filter, true));
+            writer().add(pseudoFilter(filter, true));
         } else {
             writer().add(new SessionChange.Subscribed(filter, QOS, queues.queueOf(filter), from));
             read(filter, from);
@@ -523,12 +527,12 @@ final class QueueSession extends GroupSession {
 
     /** The metadata finds the time in the pseudo filters. */
     @Override
-    long lastMemberLeft(boolean isAbandoned) {
+    protected long lastMemberLeft(boolean isAbandoned) {
         return ClaimRequest.LONGEST;
     }
 
     @Override
-    void stopReading() {
+    protected void stopReading() {
         closeLength();
         dying().close();
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.group;
+package org.apache.rocketmq.mqtt.cs.queue;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.group.Death;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 
 /**

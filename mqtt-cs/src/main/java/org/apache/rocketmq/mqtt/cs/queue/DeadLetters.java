@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.group;
+package org.apache.rocketmq.mqtt.cs.queue;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +10,9 @@ import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.group.Death;
+import org.apache.rocketmq.mqtt.cs.group.GroupName;
+import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +22,16 @@ record DeadLetters(GroupName queue, GroupServices loop) {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
     private static final Backoff RETRIES = new Backoff(100, 2_000);
+
+    /** For operators. */
+    static String reasonOf(Death death) {
+        return switch (death) {
+            case REJECTED -> "rejected by an AMQP consumer";
+            case EXPIRED -> "expired in an AMQP queue";
+            case MAXLEN -> "beyond the maximum length of an AMQP queue";
+            case DELIVERY_LIMIT -> "returned more often than x-delivery-limit allows";
+        };
+    }
 
     /**
      * @param read its result is empty if the broker has deleted the message

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.group;
+package org.apache.rocketmq.mqtt.cs.queue;
 
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -8,6 +8,8 @@ import org.apache.rocketmq.mqtt.common.internal.queue.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
+import org.apache.rocketmq.mqtt.cs.group.GroupServices;
+import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 
@@ -25,7 +27,7 @@ public record QueueOperations(SharedGroups groups, GroupServices loop) implement
     }
 
     private CompletionStage<Optional<NamedQueues.Status>> ask(String name, QueueRequest request) {
-        if (!loop.formats().hasNamedQueues()) {
+        if (!UsableFeatures.of(loop.ports()).hasNamedQueues()) {
             return Stages.failed(Category.REFUSED, "queues are " + UsableFeatures.NOT_YET);
         }
         return Stages.start(

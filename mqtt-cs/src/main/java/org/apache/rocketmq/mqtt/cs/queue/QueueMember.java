@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.group;
+package org.apache.rocketmq.mqtt.cs.queue;
 
 import io.netty.util.concurrent.Future;
 import java.util.HashSet;
@@ -22,9 +22,17 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Timers;
+import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
+import org.apache.rocketmq.mqtt.cs.group.Death;
+import org.apache.rocketmq.mqtt.cs.group.GroupName;
+import org.apache.rocketmq.mqtt.cs.group.GroupServices;
+import org.apache.rocketmq.mqtt.cs.group.LocalGroup;
+import org.apache.rocketmq.mqtt.cs.group.OrderBy;
+import org.apache.rocketmq.mqtt.cs.group.QueueGroup;
+import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 import org.apache.rocketmq.mqtt.cs.group.request.GroupAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
@@ -46,6 +54,7 @@ public final class QueueMember implements GroupMember {
     private static final long READ_SECONDS = 5;
 
     private final GroupServices loop;
+    private final GroupName name;
     private final LocalGroup group;
     private final Role role;
     private final CompletionStage<Void> joined;
@@ -91,7 +100,8 @@ public final class QueueMember implements GroupMember {
     public QueueMember(SharedGroups groups, GroupServices loop, String queue, Role role) {
         this.loop = loop;
         this.role = role;
-        this.group = groups.open(GroupName.ofQueue(queue), loop);
+        this.name = GroupName.ofQueue(queue);
+        this.group = QueueGroup.open(groups, name, loop, QueueRequests::withSession);
         this.joined = group.join(this, OrderBy.NONE);
     }
 
@@ -216,14 +226,14 @@ public final class QueueMember implements GroupMember {
         if (result.isDone()) {
             return;
         }
-        CompletionStage<?> unused = group.ask(this, number, request)
+        CompletionStage<?> unused = QueueGroup.ask(group, this, number, request)
                 .whenCompleteAsync(
                         (answer, fault) -> {
                             if (fault == null && answer.result() != QueueAnswer.Result.AGAIN) {
                                 noteSettings(answer.status());
                                 result.complete(answer);
                             } else {
-                                LOG.debug("group={} request={} is repeated", group.name(), request, fault);
+                                LOG.debug("group={} request={} is repeated", name, request, fault);
                                 Timers.after(
                                         loop.executor(),
                                         GroupAnswer.WAIT_MILLIS,
@@ -244,7 +254,7 @@ public final class QueueMember implements GroupMember {
     }
 
     public String queue() {
-        return Objects.requireNonNull(QueueIds.nameOf(group.name().session()));
+        return Objects.requireNonNull(QueueIds.nameOf(name.session()));
     }
 
     private <T> CompletableFuture<T> inTime(CompletableFuture<T> result) {
@@ -290,16 +300,16 @@ public final class QueueMember implements GroupMember {
 
     /** The client does not want the message, which becomes a dead letter. */
     public void reject(GroupMessage message) {
-        if (loop.formats().hasQueuePolicies()) {
+        if (UsableFeatures.of(loop.ports()).hasQueuePolicies()) {
             settle(message, true);
         } else { // the holder may be of a release that stores no dead letters
-            bury(message, Death.REJECTED.text);
+            bury(message, DeadLetters.reasonOf(Death.REJECTED));
         }
     }
 
     /** The message has expired before the client could be sent it. */
     public void expire(GroupMessage message) {
-        if (loop.formats().hasQueuePolicies()) {
+        if (UsableFeatures.of(loop.ports()).hasQueuePolicies()) {
             group.returned(this, message.source(), SharedGroup.Reason.EXPIRED);
             answered();
         } else {
@@ -311,11 +321,10 @@ public final class QueueMember implements GroupMember {
     /** Moves a message to the dead letters of the queue. This member has it until then. */
     public void bury(GroupMessage message, String reason) {
         burying.add(message.source());
-        new DeadLetters(group.name(), loop)
-                .store(() -> message.content().find(loop.executor()), reason, () -> true, () -> {
-                    burying.remove(message.source());
-                    acknowledge(message);
-                });
+        new DeadLetters(name, loop).store(() -> message.content().find(loop.executor()), reason, () -> true, () -> {
+            burying.remove(message.source());
+            acknowledge(message);
+        });
     }
 
     private void answered() {

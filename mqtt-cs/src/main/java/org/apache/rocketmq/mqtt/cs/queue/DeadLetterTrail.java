@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.group;
+package org.apache.rocketmq.mqtt.cs.queue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.cs.group.Death;
 
 /**
  * Ends cycles of dead letters that no consumer takes part in. A dead letter names the queues that it has left since it was

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.group;
+package org.apache.rocketmq.mqtt.cs.queue;
 
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -24,6 +24,11 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
+import org.apache.rocketmq.mqtt.cs.group.GroupName;
+import org.apache.rocketmq.mqtt.cs.group.GroupRules;
+import org.apache.rocketmq.mqtt.cs.group.GroupServices;
+import org.apache.rocketmq.mqtt.cs.group.GroupSession;
+import org.apache.rocketmq.mqtt.cs.group.QueueFactory;
 import org.apache.rocketmq.mqtt.cs.group.dispatch.GroupDispatcher;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer.Result;
@@ -57,11 +62,18 @@ final class QueueRequests implements GroupRules {
 
     private record Asked(long number, CompletableFuture<QueueAnswer> answer) {}
 
-    QueueRequests(QueueSession session, GroupDispatcher dispatcher) {
+    private QueueRequests(QueueSession session, GroupDispatcher dispatcher) {
         this.session = session;
         this.dispatcher = dispatcher;
         this.dispatch = new QueueDispatch(session, dispatcher);
         this.last = session.resumed;
+    }
+
+    /** The {@link QueueFactory} of all queues. */
+    static QueueFactory.Parts withSession(
+            GroupName name, GroupServices loop, GroupSession.Listener listener, GroupDispatcher dispatcher) {
+        QueueSession session = new QueueSession(name, loop, listener);
+        return new QueueFactory.Parts(session, new QueueRequests(session, dispatcher));
     }
 
     @Override
@@ -106,7 +118,7 @@ final class QueueRequests implements GroupRules {
         inOrder(() -> catchUp()
                 .thenCompose(done -> isClosed ? QueueAnswer.again() : answer(member, request))
                 .thenAccept(result -> {
-                    usedAtNanos = session.loop.nanoTime();
+                    usedAtNanos = session.nanoTime();
                     answer.complete(result);
                 }));
         return answer;
@@ -387,7 +399,7 @@ final class QueueRequests implements GroupRules {
     private void noteUse() {
         boolean isUsed = !dispatcher.consumers().isEmpty();
         if (isUsed || wasUsed) {
-            usedAtNanos = session.loop.nanoTime();
+            usedAtNanos = session.nanoTime();
         }
         wasUsed = isUsed;
     }
@@ -399,7 +411,7 @@ final class QueueRequests implements GroupRules {
             return;
         }
         noteUse();
-        long unusedMillis = TimeUnit.NANOSECONDS.toMillis(session.loop.nanoTime() - usedAtNanos);
+        long unusedMillis = TimeUnit.NANOSECONDS.toMillis(session.nanoTime() - usedAtNanos);
         if (unusedMillis >= queue.settings().unusedMillis()) {
             isExpiring = true;
             inOrder(() -> catchUp()

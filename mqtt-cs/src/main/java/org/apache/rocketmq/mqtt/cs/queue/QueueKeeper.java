@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.group;
+package org.apache.rocketmq.mqtt.cs.queue;
 
 import io.netty.util.concurrent.EventExecutor;
 import java.util.HashMap;
@@ -20,6 +20,9 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
+import org.apache.rocketmq.mqtt.cs.group.GroupServices;
+import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,7 +72,7 @@ public final class QueueKeeper {
     private void eachSecond() {
         if (isSearching
                 || --secondsLeft > 0
-                || !loops.get(0).formats().hasQueuePolicies()
+                || !UsableFeatures.of(loops.get(0).ports()).hasQueuePolicies()
                 || !nodes.isLeaseSure()
                 || isDraining.getAsBoolean()) {
             return;

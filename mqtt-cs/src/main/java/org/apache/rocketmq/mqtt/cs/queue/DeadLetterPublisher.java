@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.group;
+package org.apache.rocketmq.mqtt.cs.queue;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -30,6 +30,10 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.group.Death;
+import org.apache.rocketmq.mqtt.cs.group.GroupName;
+import org.apache.rocketmq.mqtt.cs.group.GroupServices;
+import org.apache.rocketmq.mqtt.cs.group.QueueProtocol;
 import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.group;
+package org.apache.rocketmq.mqtt.cs.queue;
 
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogCounter;
@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Expiry;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
+import org.apache.rocketmq.mqtt.cs.group.GroupSession;
 
 /**
  * Counts the messages of a named queue by reading them, since only their content may tell whether they belong to it.

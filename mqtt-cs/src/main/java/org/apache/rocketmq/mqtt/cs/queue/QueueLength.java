@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.group;
+package org.apache.rocketmq.mqtt.cs.queue;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
+import org.apache.rocketmq.mqtt.cs.group.GroupSession;
 
 /**
  * Follows the end of a named queue with a maximum length, and knows how many messages its session has yet to take. While

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.group;
+package org.apache.rocketmq.mqtt.cs.queue;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Outlet;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
+import org.apache.rocketmq.mqtt.cs.group.GroupSession;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 
 /** Reads the messages that the session of a named queue has not taken, without moving it. Event loop only. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.group;
+package org.apache.rocketmq.mqtt.cs.queue;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -11,6 +11,8 @@ import org.apache.rocketmq.mqtt.common.internal.queue.QueuePolicy;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.group.Death;
+import org.apache.rocketmq.mqtt.cs.group.GroupSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +41,7 @@ final class DyingMessages {
         notes.died(message, death);
         Dying dying = put(message.packetId(), message.source(), death);
         if (target == null) {
-            bury(message.packetId(), dying, death.text);
+            bury(message.packetId(), dying, DeadLetters.reasonOf(death));
         } else {
             publisher.add(message, death, target);
         }
@@ -50,7 +52,7 @@ final class DyingMessages {
         Delivery.Queued source = (Delivery.Queued) released.source();
         Dying dying = put(released.packetId(), source, notes.deathOf(released.packetId(), source));
         if (target == null) {
-            bury(released.packetId(), dying, dying.death.text);
+            bury(released.packetId(), dying, DeadLetters.reasonOf(dying.death));
         } else {
             publisher.resume(released.packetId(), source, dying.death, target);
         }
@@ -69,7 +71,10 @@ final class DyingMessages {
             session.loop.delivery().meters().deadLettersPublished.increment();
             end(packetId);
         } else if (dying != null) {
-            bury(packetId, dying, dying.death.text + "; not published to its dead-letter exchange: " + refusal);
+            bury(
+                    packetId,
+                    dying,
+                    DeadLetters.reasonOf(dying.death) + "; not published to its dead-letter exchange: " + refusal);
         }
     }
 
