@@ -152,6 +152,19 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>${project.groupId}</groupId>
+          <!-- Only for FreePorts -->
+          <artifactId>mqtt-embedded</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
           <groupId>tech.kwik</groupId>
           <artifactId>kwik</artifactId>
           <scope>test</scope>

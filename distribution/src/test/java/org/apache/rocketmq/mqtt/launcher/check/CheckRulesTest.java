@@ -4,10 +4,10 @@ package org.apache.rocketmq.mqtt.launcher.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,11 +18,7 @@ final class CheckRulesTest {
 
     private CheckOutput check(String rules) throws IOException {
         Path file = Files.writeString(folder.resolve("acl.conf"), rules);
-        int closedPort;
-        try (ServerSocket socket = new ServerSocket(0)) {
-            closedPort = socket.getLocalPort();
-        }
-        return CheckOutput.of("127.0.0.1:" + closedPort, Map.of("MQTT_ACL_FILE", file.toString()));
+        return CheckOutput.of(FreePorts.address(), Map.of("MQTT_ACL_FILE", file.toString()));
     }
 
     @Test

@@ -34,6 +34,7 @@ import org.apache.rocketmq.mqtt.cs.link.LinkAcceptor;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 import org.apache.rocketmq.mqtt.cs.link.LinkedFronts;
 import org.apache.rocketmq.mqtt.cs.link.StreamAcceptor;
+import org.apache.rocketmq.mqtt.embedded.FreePorts;
 
 /** The gateway side of links, with sessions that return their bytes. */
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -62,6 +63,11 @@ final class EchoGateway implements StreamAcceptor, Closeable {
 
     private final EventLoopGroup loop = Network.system().newLoops(1, "echo");
     private final LinkAcceptor links;
+
+    /** Fronts go on calling a gateway that has stopped, so no other test may get its port. */
+    EchoGateway(LinkSecurity security) {
+        this(security, FreePorts.one());
+    }
 
     EchoGateway(LinkSecurity security, int port) {
         links = new LinkAcceptor(Host.system(), Network.system(), security, this, fronts, loop, meters);

@@ -52,7 +52,7 @@ abstract class FrontTestBase {
     }
 
     EchoGateway gateway() {
-        return with(new EchoGateway(SECRET, 0));
+        return with(new EchoGateway(SECRET));
     }
 
     Front front(EchoGateway... gateways) {

@@ -23,7 +23,7 @@ final class LinkSecurityTest extends FrontTestBase {
 
     @Test
     void bothSidesReportAnotherSecret() {
-        EchoGateway gateway = with(new EchoGateway(new LinkSecurity("another secret", null), 0));
+        EchoGateway gateway = with(new EchoGateway(new LinkSecurity("another secret", null)));
 
         Front front = front(gateway);
 
@@ -40,8 +40,8 @@ final class LinkSecurityTest extends FrontTestBase {
     void acceptsOnlyCertificatesOfItsAuthority(@TempDir Path folder) throws Exception {
         TestAuthority own = TestAuthority.in(folder, "own");
         TestAuthority other = TestAuthority.in(folder.resolve("other"), "other");
-        EchoGateway trusted = with(new EchoGateway(new LinkSecurity("secret", own.issue("gateway")), 0));
-        EchoGateway foreign = with(new EchoGateway(new LinkSecurity("secret", other.issue("gateway")), 0));
+        EchoGateway trusted = with(new EchoGateway(new LinkSecurity("secret", own.issue("gateway"))));
+        EchoGateway foreign = with(new EchoGateway(new LinkSecurity("secret", other.issue("gateway"))));
 
         Front front = front(
                 new LinkSecurity("secret", own.issue("front")),

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -324,8 +325,8 @@ class PeerConnectionsTest {
 
     @Test
     void connectsAgainAfterBothGatewaysRestart() {
-        PeerConnections one = node(SECRET, meters);
-        PeerConnections two = node(SECRET, meters2);
+        PeerConnections one = node(SECRET, meters, FreePorts.one());
+        PeerConnections two = node(SECRET, meters2, FreePorts.one());
         String address = one.bind("one");
         String address2 = two.bind("two");
         view.add("two", address2, 1);

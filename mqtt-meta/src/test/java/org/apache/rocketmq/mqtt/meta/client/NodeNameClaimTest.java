@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.meta.Cluster;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.client.lease.NodeNameClaim;
 import org.apache.rocketmq.mqtt.meta.member.MetaMember;
@@ -84,10 +86,10 @@ final class NodeNameClaimTest {
 
     @Test
     void detectsALocalAddressWithoutAListener() throws IOException {
-        InetAddress here = InetAddress.getLoopbackAddress();
-        String address;
-        try (ServerSocket listening = new ServerSocket(0, 10, here)) {
-            address = here.getHostAddress() + ":" + listening.getLocalPort();
+        String address = Cluster.freeAddresses(1).get(0);
+        int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
+        try (ServerSocket listening = new ServerSocket()) {
+            listening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             assertThat(NodeNameClaim.isUnused(address)).isFalse();
         }
         assertThat(NodeNameClaim.isUnused(address)).isTrue();
