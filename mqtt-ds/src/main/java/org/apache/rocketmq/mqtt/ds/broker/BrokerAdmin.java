@@ -80,6 +80,16 @@ public final class BrokerAdmin {
             }
 
             @Override
+            public boolean hadSlave() {
+                return broker.hadSlave();
+            }
+
+            @Override
+            public @Nullable String addressOfKnownMaster() {
+                return broker.checkedAddress();
+            }
+
+            @Override
             public @Nullable SocketAddress resolvedAddress() {
                 return connections.pulls.resolved(broker.address());
             }

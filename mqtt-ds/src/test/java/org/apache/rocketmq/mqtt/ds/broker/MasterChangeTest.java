@@ -292,6 +292,33 @@ final class MasterChangeTest {
         assertNewFrom(newFrom, checked(gateway));
     }
 
+    /** The first server is the master again. It has either copied the log of its slave, or has only restarted. */
+    @ParameterizedTest
+    @CsvSource({"true, 0, 7000", "true, 2000, 7000", "false, 2000, 10000"})
+    void findsTheMessagesOfAMasterThatNoGatewayHasMet(boolean wasSlaveMaster, long storedBytes, long newFrom)
+            throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        broker(gateway).listed(Map.of(0L, server.address(), 1L, "127.0.0.1:2"), true);
+        int own = Integer.parseInt(server.address().replaceFirst(".*:", ""));
+        long beforeMark = BOOT - Duration.ofMinutes(10).toMillis();
+        List<byte[]> messages = new ArrayList<>();
+        for (long offset = 5_000; offset < END; offset += 100) {
+            if (offset < 7_000) { // the slave was the master once before
+                messages.add(message(beforeMark, offset, offset < 6_000 ? 2 : own));
+            } else if (offset < END - storedBytes) {
+                messages.add(message(BOOT - 1, offset, wasSlaveMaster ? 2 : own));
+            } else {
+                messages.add(message(BOOT + 1, offset, own));
+            }
+        }
+        queue(messages, BOOT + 1);
+
+        newMaster("brokerIP1=127.0.0.1\nlistenPort=" + own, JUST_STARTED, storedBytes);
+
+        assertNewFrom(newFrom, checked(gateway));
+    }
+
     /** RocketMQ keeps the store host when it stores a delayed message in its topic. */
     @ParameterizedTest
     @ValueSource(strings = {RUNNING, JUST_STARTED})

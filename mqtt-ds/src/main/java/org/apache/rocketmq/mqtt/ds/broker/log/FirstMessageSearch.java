@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker.log;
 
-import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -11,9 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.MixAll;
-import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.common.sysflag.MessageSysFlag;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
@@ -30,13 +27,12 @@ import org.apache.rocketmq.remoting.protocol.admin.TopicOffset;
 import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
 import org.apache.rocketmq.remoting.protocol.header.SearchOffsetRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.SearchOffsetResponseHeader;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the first message in a commit log that a master has stored itself: since its start, and with its address, which the copies from a former master lack. Brokers search by time only within a queue, so
- * this asks for each topic, and for each queue with such messages. One request runs at a time and owns the state.
+ * Finds the first message in a commit log that one of the masters after the known one has stored itself. Brokers search by time only
+ * within a queue, so this asks for each topic, and for each queue with such messages. One request runs at a time and owns the state.
  */
 final class FirstMessageSearch {
 
@@ -44,18 +40,19 @@ final class FirstMessageSearch {
 
     private final MasterCalls broker;
     private final long sinceMillis;
-    private final long afterMarkMillis;
-    private final @Nullable SocketAddress storeHost;
+    private final List<Author> authors;
     private final Deque<Supplier<CompletionStage<Void>>> steps = new ArrayDeque<>();
     private final CompletableFuture<Long> result = new CompletableFuture<>();
     private long first;
 
-    /** @param end of the log; the result if there is no such message */
-    FirstMessageSearch(MasterCalls broker, MasterChange.Author author, long end) {
+    /**
+     * @param authors include the present master. The bisection needs that all messages behind a new one are new, too
+     * @param end of the log; the result if there is no such message
+     */
+    FirstMessageSearch(MasterCalls broker, List<Author> authors, long end) {
         this.broker = broker;
-        this.sinceMillis = author.bootMillis();
-        this.storeHost = author.storeHost();
-        this.afterMarkMillis = author.afterMarkMillis();
+        this.authors = authors;
+        this.sinceMillis = authors.stream().mapToLong(Author::sinceMillis).min().orElseThrow();
         this.first = end;
     }
 
@@ -136,7 +133,7 @@ final class FirstMessageSearch {
         });
     }
 
-    /** The first own message of the queue is in this range of offsets, unless it was found already. */
+    /** The first new message of the queue is in this range of offsets, unless it was found already. */
     private CompletionStage<Void> bisect(String topic, int queueId, long from, long to, int reads) {
         if (from >= to) {
             return CompletableFuture.completedStage(null);
@@ -149,7 +146,7 @@ final class FirstMessageSearch {
         CommandCustomHeader header = RequestHeaders.pull(topic, queueId, offset, 1, 0);
         return ask(topic, RequestCode.PULL_MESSAGE, header, response -> {
             List<MessageExt> messages = EncodedMessages.in(response.getBody());
-            if (messages.isEmpty() || !isOwn(messages.get(0))) {
+            if (messages.isEmpty() || !isNew(messages.get(0))) {
                 return bisect(topic, queueId, offset + 1, to, reads + 1);
             }
             first = Math.min(first, messages.get(0).getCommitLogOffset());
@@ -157,18 +154,8 @@ final class FirstMessageSearch {
         });
     }
 
-    private boolean isOwn(MessageExt message) {
-        return message.getStoreTimestamp() >= sinceMillis
-                && (storeHost == null
-                        || storeHost.equals(message.getStoreHost())
-                        || (wasHeldBack(message) && message.getStoreTimestamp() >= afterMarkMillis));
-    }
-
-    /** A delayed or transactional message keeps the store host of the master that has received it. */
-    private static boolean wasHeldBack(MessageExt message) {
-        return message.getProperty(MessageConst.PROPERTY_REAL_TOPIC) != null
-                || message.getProperty(MessageConst.PROPERTY_TIMER_DEQUEUE_MS) != null
-                || MessageSysFlag.getTransactionValue(message.getSysFlag()) == MessageSysFlag.TRANSACTION_COMMIT_TYPE;
+    private boolean isNew(MessageExt message) {
+        return authors.stream().anyMatch(author -> author.hasStored(message));
     }
 
     /** Skips a topic that this broker lacks, or that the gateway cannot read: it delivers no message of it. */

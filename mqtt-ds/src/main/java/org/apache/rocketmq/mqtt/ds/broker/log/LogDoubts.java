@@ -16,7 +16,7 @@ public final class LogDoubts {
     private volatile boolean isSilent;
     private volatile Successors unstored = Successors.NONE;
 
-    private record Successors(MasterTerm known, List<MasterChange.Author> masters) {
+    private record Successors(MasterTerm known, List<Author.Seen> masters) {
         static final Successors NONE = new Successors(MasterTerm.UNKNOWN, List.of());
     }
 
@@ -45,16 +45,16 @@ public final class LogDoubts {
     }
 
     /** A master has followed the known one. It may fail before the metadata has it. */
-    public void sawMaster(MasterTerm known, MasterChange.Author next) {
-        List<MasterChange.Author> seen = mastersSince(known);
+    public void sawMaster(MasterTerm known, Author.Seen next) {
+        List<Author.Seen> seen = mastersSince(known);
         if (seen.size() < MAX_UNSTORED_MASTERS
-                && seen.stream().noneMatch(each -> each.bootMillis() == next.bootMillis())) {
+                && seen.stream().noneMatch(each -> each.sinceMillis() == next.sinceMillis())) {
             unstored = new Successors(
                     known, Stream.concat(seen.stream(), Stream.of(next)).toList());
         }
     }
 
-    public List<MasterChange.Author> mastersSince(MasterTerm known) {
+    public List<Author.Seen> mastersSince(MasterTerm known) {
         Successors seen = unstored;
         return seen.known().equals(known) ? seen.masters() : List.of();
     }

@@ -19,6 +19,12 @@ public interface MasterCalls {
     /** Whether the master of the mark became a slave, or had another address. Two servers can share a boot time. */
     boolean wasReplaced();
 
+    boolean hadSlave();
+
+    /** Null if this gateway has not met the master of the mark. */
+    @Nullable
+    String addressOfKnownMaster();
+
     /** Null without a connection. */
     @Nullable
     SocketAddress resolvedAddress();

@@ -5,6 +5,7 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ public record MasterChange(
         MasterCalls broker,
         NameServerCalls nameServer,
         CommitLogState known,
-        List<Author> unstored,
+        List<Author.Seen> unstored,
         boolean trustsMark,
         long nowMillis) {
 
@@ -39,20 +40,10 @@ public record MasterChange(
     private static final long CLOCK_MARGIN_MILLIS = 2_000;
 
     /**
-     * What tells the messages that a master has stored itself from those that it has copied.
-     *
-     * @param bootMillis by the master's clock
-     * @param storeHost null for any
-     * @param afterMarkMillis replaces the store host for messages that a broker has stored a second time
-     */
-    public record Author(long bootMillis, @Nullable SocketAddress storeHost, long afterMarkMillis) {}
-
-    /**
      * @param newFrom the offset at which a log generation starts; empty if the new master has all known messages
      * @param author null unless the master is new, and only its messages show where its log differs
      */
-    public record Result(
-            MasterTerm term, OptionalLong newFrom, @Nullable Author author) {
+    public record Result(MasterTerm term, OptionalLong newFrom, Author.@Nullable Seen author) {
         public Result(MasterTerm term, OptionalLong newFrom) {
             this(term, newFrom, null);
         }
@@ -64,23 +55,10 @@ public record MasterChange(
         return epochs.thenCompose(all -> {
             MasterTerm term = new MasterTerm(RuntimeInfo.bootMillis(runtimeInfo), MasterTerm.latestEpoch(all));
             CompletionStage<OptionalLong> from = newFrom(term, all, settings, runtimeInfo);
-            if (!known.term().isKnown() || term.equals(known.term()) || term.epoch() > 0 || usesDLedger(settings)) {
-                return from.thenApply(offset -> new Result(term, offset));
-            }
-            for (Author former : unstored) {
-                if (former.bootMillis() != term.bootMillis()) {
-                    from = from.thenCompose(offset -> orFirstOf(former, offset, RuntimeInfo.logEnd(runtimeInfo)));
-                }
-            }
-            return from.thenApply(offset -> new Result(term, offset, author(settings, runtimeInfo)));
+            boolean isNewAuthor = known.term().isKnown() && !term.equals(known.term()) && !isElected(term, settings);
+            return from.thenApply(
+                    offset -> new Result(term, offset, isNewAuthor ? author(settings, runtimeInfo) : null));
         });
-    }
-
-    /** The present master may have copied the log of one in between, which differs from an earlier offset on. */
-    private CompletionStage<OptionalLong> orFirstOf(Author former, OptionalLong newFrom, long end) {
-        return new FirstMessageSearch(broker, former, end)
-                .run(nameServer, OptionalLong.empty())
-                .thenApply(first -> first < newFrom.orElse(end) ? OptionalLong.of(first) : newFrom);
     }
 
     private CompletionStage<OptionalLong> newFrom(
@@ -116,33 +94,62 @@ public record MasterChange(
         long end = RuntimeInfo.logEnd(runtimeInfo);
         boolean isCounted = storedBytes >= 0 && !ranAtMark;
         long counted = Math.max(0, end - storedBytes);
-        if (isCounted) {
-            OptionalLong estimate = ifCut(counted);
-            if (estimate.isEmpty() || storedBytes == 0) {
-                return CompletableFuture.completedStage(estimate); // saves the search after most starts
-            }
+        OptionalLong estimate = isCounted ? ifCut(counted) : OptionalLong.empty();
+        List<Author> authors = isElected(term, settings) ? new ArrayList<>() : mastersBetween(term, runtimeInfo);
+        // The count leaves out what the process has copied from a master in between before it was started again.
+        boolean trustsCount = isCounted && authors.isEmpty();
+        if (trustsCount && (estimate.isEmpty() || storedBytes == 0)) {
+            return CompletableFuture.completedStage(estimate); // saves the search after most starts
         }
+        authors.add(author(settings, runtimeInfo));
         long indexedTo = usesDLedger ? end : end - RuntimeInfo.notIndexedBytes(runtimeInfo);
-        FirstMessageSearch search = new FirstMessageSearch(broker, author(settings, runtimeInfo), end);
-        // A restart that has lost no known message must not depend on the name server.
-        boolean mayEstimate = isCounted && known.positionOf(counted) >= known.mark();
+        FirstMessageSearch search = new FirstMessageSearch(broker, authors, end);
+        // A restart without a slave that has lost no known message must not depend on the name server.
+        boolean mayEstimate = trustsCount && known.positionOf(counted) >= known.mark();
         return search.run(nameServer, mayEstimate ? OptionalLong.of(counted) : OptionalLong.empty())
                 .thenApply(first -> {
                     if (first > indexedTo) {
                         throw new GatewayException(Category.RETRY, broker + " has not indexed its first message yet");
                     }
-                    return isCounted ? OptionalLong.of(first) : ifCut(first);
+                    return estimate.isPresent() ? OptionalLong.of(first) : ifCut(first);
                 });
+    }
+
+    /**
+     * The masters that may have served between the known one and the present one. For example, a slave that is behind takes over,
+     * and stores messages of services at offsets that readers have passed. The first server copies this log, and becomes the master
+     * again. If the generation began at its own first message, the readers would skip those of the slave. See
+     * {@code MasterChangeTest#findsTheMessagesOfAMasterThatFailedBeforeTheMetadataHadIt} and
+     * {@code MasterChangeTest#findsTheMessagesOfAMasterThatNoGatewayHasMet}.
+     */
+    private List<Author> mastersBetween(MasterTerm term, Map<String, String> runtimeInfo) {
+        List<Author> between = new ArrayList<>(unstored);
+        between.removeIf(former -> former.sinceMillis() == term.bootMillis());
+        SocketAddress knownStoreHost = storeHostAt(broker.addressOfKnownMaster());
+        if (broker.hadSlave() && knownStoreHost != null) {
+            between.add(new Author.Unseen(term.bootMillis() + uptimeAtMark(runtimeInfo), knownStoreHost));
+        }
+        return between;
+    }
+
+    /** A master registers with the address that it writes into its messages. Null for a name: see {@link #storeHost}. */
+    private static @Nullable SocketAddress storeHostAt(@Nullable String address) {
+        if (address == null) {
+            return null;
+        }
+        int colon = address.lastIndexOf(':');
+        InetAddress ip = NetUtil.createInetAddressFromIpAddressString(address.substring(0, colon));
+        return ip == null ? null : new InetSocketAddress(ip, Integer.parseInt(address.substring(colon + 1)));
     }
 
     private long uptimeAtMark(Map<String, String> runtimeInfo) {
         return RuntimeInfo.uptimeMillis(runtimeInfo, nowMillis) - (nowMillis - known.markedMillis());
     }
 
-    private Author author(Map<String, String> settings, Map<String, String> runtimeInfo) {
+    private Author.Seen author(Map<String, String> settings, Map<String, String> runtimeInfo) {
         long boot = RuntimeInfo.bootMillis(runtimeInfo);
         long uptime = uptimeAtMark(runtimeInfo);
-        return new Author(
+        return new Author.Seen(
                 boot, storeHost(settings, uptime > 0), uptime > 0 ? boot + uptime + CLOCK_MARGIN_MILLIS : boot);
     }
 
@@ -164,6 +171,11 @@ public record MasterChange(
         boolean mayBeCut =
                 known.positionOf(firstNewOffset) < known.mark() || (!trustsMark && known.hasSpareGenerations());
         return mayBeCut ? OptionalLong.of(firstNewOffset) : OptionalLong.empty();
+    }
+
+    /** The epochs of a controller, or the commits of DLedger, cover all masters in between. */
+    private static boolean isElected(MasterTerm term, Map<String, String> settings) {
+        return term.epoch() > 0 || usesDLedger(settings);
     }
 
     private static boolean usesDLedger(Map<String, String> settings) {
