@@ -32,7 +32,12 @@ final class PeerClientHandler extends PeerHandler {
     /** Number of checks in the time after which a connection counts as silent. */
     private static final int CHECKS = 3;
 
-    /** These decide which gateway has a session, or wait for a broker, so a slow gateway must not make them fail. */
+    /**
+     * These requests have no deadline. They decide which gateway has a session, or wait for a broker. If a gateway hung
+     * for two seconds and they failed, its groups would lose their members, and messages would be delivered twice. They
+     * fail when the connection or the lease ends.
+     * See {@code PeerLinkTest#requestsWithoutADeadlineWaitForASilentGateway}.
+     */
     private static final Set<Service> UNTIMED =
             EnumSet.of(Service.TAKEOVER, Service.GROUPS, Service.QUEUES, Service.LEASE, Service.ROUTED_SENDS);
 
@@ -84,12 +89,17 @@ final class PeerClientHandler extends PeerHandler {
     }
 
     CompletionStage<Payload> ask(Service service, Payload request) {
+        // The other gateway would close the connection at such a frame, and all pending requests would fail.
+        // (PeerConnectionsTest#sendsTheLargestRequestAndRefusesLongerOnes)
         if (request.size() > PeerFrame.MAX_BYTES) {
             return CompletableFuture.failedStage(failure(
                     Failure.TOO_LONG,
                     Category.REFUSED,
                     "request of " + request.size() + " bytes (expected: at most " + PeerFrame.MAX_BYTES + ")"));
         }
+        // The other gateway has answered no ping for some seconds. A request with a deadline would most likely wait in
+        // vain, so it fails at once, and its caller can take another way. A takeover has no other way, and waits.
+        // (PeerConnectionsTest#aTakeoverWaitsForASilentGatewayThatHasALease)
         if (isSilent && !UNTIMED.contains(service)) {
             return PeerLink.unreachable(link.name, context.meters());
         }
@@ -100,7 +110,8 @@ final class PeerClientHandler extends PeerHandler {
         }
         Call call = new Call(weight, now() + context.settings().askTimeout().toNanos());
         try {
-            // also on the event loop, to keep the order of requests
+            // Also if this is the event loop. An earlier request of another thread may still wait among the loop's
+            // tasks, and a direct send would overtake it. (PeerLinkTest#aRequestOfTheEventLoopWaitsBehindItsOtherTasks)
             context.loop().execute(() -> send(service, request, call));
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedStage(failure(Failure.BROKEN, Category.RETRY, "this gateway stops"));
@@ -108,7 +119,11 @@ final class PeerClientHandler extends PeerHandler {
         return call.answer;
     }
 
-    /** Only an error in an answer has no cause: see {@link GatewayException#isRemoteRefusal}. */
+    /**
+     * Only an error in an answer has no cause: see {@link GatewayException#isRemoteRefusal}. Callers take such an error
+     * as a sign that an earlier release lacks the service, which a broken connection does not show.
+     * See {@code PeerConnectionsTest#onlyAnAnswerIsARemoteRefusal}.
+     */
     private GatewayException failure(Failure reason, Category category, String detail) {
         context.meters().failed(reason);
         String text = "peer=" + link.name + " " + detail;
@@ -116,6 +131,9 @@ final class PeerClientHandler extends PeerHandler {
     }
 
     private void send(Service service, Payload request, Call call) {
+        // A caller gets this handler, the connection ends and fails its requests, and then this task runs. Nothing
+        // would fail the new request later, so a takeover, which has no deadline, would get no result.
+        // (PeerLinkTest#aTakeoverFailsIfItsConnectionEndsBeforeItIsSent)
         if (!channel.isActive()) {
             call.isWritten = true;
             fail(call, Failure.BROKEN, "connection lost");
@@ -129,6 +147,8 @@ final class PeerClientHandler extends PeerHandler {
                     call.isWritten = true;
                     release(call);
                 });
+        // All requests have the same time-out, so one timer for the oldest request is enough. That timer sets the next.
+        // (PeerLinkTest#eachRequestExpiresAtItsOwnDeadline)
         if (isTimed && !expiryScheduled) {
             scheduleExpiry(call);
         }
@@ -141,6 +161,9 @@ final class PeerClientHandler extends PeerHandler {
     }
 
     private void release(Call call) {
+        // If the other gateway does not read, a request expires while its bytes are still in the channel's buffer. If
+        // it made room for the next request then, that buffer would grow beyond the limit.
+        // (PeerLinkTest#expiredRequestsCountUntilTheyAreWritten)
         if (call.hasResult && call.isWritten) {
             pendingBytes.addAndGet(-call.weight);
         }
@@ -175,6 +198,9 @@ final class PeerClientHandler extends PeerHandler {
 
     @Override
     void read(PeerFrame frame) {
+        // Requests have failed during the silence, as they do without a connection. So the listeners hear of its end as
+        // they hear of a new connection, and use the link again.
+        // (PeerLinkTest#announcesASilentGatewayAgainWhenItAnswers)
         if (isSilent) {
             isSilent = false;
             link.announce();
@@ -198,6 +224,8 @@ final class PeerClientHandler extends PeerHandler {
     }
 
     private void onWelcome(PeerFrame.Welcome welcome) {
+        // The called side proves the secret too. Otherwise any program at that address could get our messages, and
+        // answer our takeovers. (PeerConnectionsTest#refusesItsOwnProof)
         if (!PeerHandshake.isSame(expectedProof, welcome.proof())) {
             reject(Rejection.SECRET, "has another cluster secret");
             return;
@@ -211,7 +239,12 @@ final class PeerClientHandler extends PeerHandler {
         return isSilent;
     }
 
-    /** A gateway that hangs keeps its work until its lease ends. If it outlives a whole silent lease, the connection is dead. */
+    /**
+     * A gateway that hangs keeps its work until its lease ends, so a short silence does not close the connection. If
+     * the link still exists after a whole silent lease, that gateway has renewed its lease, and only the connection is
+     * dead. Without a new connection, the requests without a deadline would wait for ever.
+     * See {@code PeerLinkTest#replacesAConnectionThatIsSilentForALease}.
+     */
     @Override
     void checkSilence(long silentNanos) {
         long max = context.settings().silence().toNanos();
@@ -219,6 +252,8 @@ final class PeerClientHandler extends PeerHandler {
         if (silentNanos >= context.settings().lease().toNanos()) {
             reject(Rejection.SILENT, "");
         } else if (silentNanos >= max / CHECKS) {
+            // An idle gateway sends nothing by itself, and would count as silent.
+            // (PeerConnectionsTest#keepsIdleConnections)
             send(new PeerFrame.Ping());
         }
     }
@@ -226,8 +261,10 @@ final class PeerClientHandler extends PeerHandler {
     private void onAnswer(PeerFrame.Answer answer) {
         Call timed = calls.remove(answer.number());
         Call call = timed == null ? untimedCalls.remove(answer.number()) : timed;
+        // The request has expired, or has failed when the link was retired. The connection is sound.
+        // (PeerLinkTest#anAnswerAfterItsDeadlineDoesNotEndTheConnection)
         if (call == null) {
-            return; // it has expired
+            return;
         }
         if (answer.ok()) {
             call.hasResult = true;

@@ -127,8 +127,10 @@ public final class PeerConnections implements Peers, AutoCloseable {
     }
 
     private void update(Bound current, List<Node> living) {
+        // The list of gateways can change while close() runs, after it has closed the listener and the links. Nothing
+        // would close a link that we opened then.
         if (!current.listener.isOpen()) {
-            return; // closed
+            return;
         }
         Map<String, PeerAddress> wanted = new HashMap<>();
         for (Node node : living) {
@@ -141,6 +143,10 @@ public final class PeerConnections implements Peers, AutoCloseable {
                 }
             }
         }
+        // A retired link never connects again, so we drop it once it is broken or silent. If its gateway has a new
+        // lease, that gateway gets a new link below. If we kept the retired link too, each CONNECT here would first ask
+        // that gateway to release the client.
+        // (PeerConnectionsTest#aGatewayWithANewLeaseIsNoLongerListedAsWithoutALease)
         for (PeerLink link : List.copyOf(retired.values())) {
             if (!link.isConnected() || wanted.containsKey(link.name)) {
                 retired.remove(link.name);
@@ -148,12 +154,20 @@ public final class PeerConnections implements Peers, AutoCloseable {
             }
         }
         for (PeerLink link : List.copyOf(links.values())) {
+            // A gateway that is cut off from the metadata loses its lease, but keeps its clients. If we closed its
+            // link, a takeover could neither close the old connection of a client nor get its progress. The link is in
+            // both maps for a moment, so that a takeover on another thread always finds it.
+            // (PeerConnectionsTest#onlyTakeoversReachAGatewayWithoutALease)
             if (link.isConnected()
                     && living.stream().noneMatch(node -> node.name().equals(link.name))) {
                 retired.put(link.name, link);
                 links.remove(link.name);
                 link.retire();
-            } else if (link.isRefused || !link.address.equals(wanted.get(link.name))) { // it may have started again
+            } else if (link.isRefused || !link.address.equals(wanted.get(link.name))) {
+                // A gateway stops, its host refuses our connection, and the gateway starts again at the same address.
+                // Until our next attempt, the old link would report it as stopped, and a takeover would not wait for
+                // it. So each change of the list replaces a refused link.
+                // (PeerConnectionsTest#aGatewayThatStartsAgainAtItsAddressDoesNotCountAsStopped)
                 links.remove(link.name);
                 link.close();
             }
@@ -181,7 +195,9 @@ public final class PeerConnections implements Peers, AutoCloseable {
         for (Consumer<String> each : listeners) {
             try {
                 each.accept(name);
-            } catch (RuntimeException e) { // must not affect the other listeners and the connection
+            } catch (RuntimeException e) {
+                // The exception would skip the other listeners, and close the connection.
+                // (PeerConnectionsTest#aListenerThatFailsDoesNotAffectTheOthers)
                 LOG.error("peer={} connected, but a listener failed", name, e);
             }
         }
@@ -191,6 +207,9 @@ public final class PeerConnections implements Peers, AutoCloseable {
     public CompletionStage<Payload> ask(String node, Service service, Payload request) {
         meters.requests.increment();
         PeerLink link = links.get(node);
+        // A gateway without a lease has lost its groups and its other work, so other requests fail at once. But it may
+        // still have the connection of a client, which a takeover must close.
+        // (PeerConnectionsTest#onlyTakeoversReachAGatewayWithoutALease)
         if (link == null && service == Service.TAKEOVER) {
             link = retired.get(node);
         }
@@ -219,6 +238,11 @@ public final class PeerConnections implements Peers, AutoCloseable {
         return link != null && link.isRefused;
     }
 
+    /**
+     * Each CONNECT asks these gateways before its claim. So a retired link that is broken or silent is left out at
+     * once, although it stays in the map until the list of gateways changes.
+     * See {@code PeerConnectionsTest#onlyTakeoversReachAGatewayWithoutALease}.
+     */
     @Override
     public List<String> withoutLease() {
         return retired.isEmpty()

@@ -54,7 +54,11 @@ abstract class PeerHandler extends ChannelInboundHandlerAdapter {
                         TimeUnit.NANOSECONDS);
     }
 
-    /** Allows large frames, and calls {@link #checkSilence} at this interval. */
+    /**
+     * Calls {@link #checkSilence} at this interval. Allows large frames only now, so that a caller without the secret
+     * cannot make this gateway buffer a megabyte for each connection.
+     * See {@code UntrustedPeersTest#refusesLongFramesBeforeTheHandshake}.
+     */
     final void completeHandshake(long nanos) {
         decoder.allowLargeFrames();
         Timers.cancel(timer);
@@ -69,6 +73,9 @@ abstract class PeerHandler extends ChannelInboundHandlerAdapter {
     @Override
     public final void channelRead(ChannelHandlerContext ctx, Object message) {
         lastReadAt = now();
+        // One read can bring several frames, and the decoder passes them on although we have rejected the first. A
+        // caller could otherwise try many proofs on one connection.
+        // (PeerServerHandlerTest#ignoresTheFramesBehindAWrongProof)
         if (!ended) {
             read((PeerFrame) message);
         }

@@ -60,6 +60,11 @@ final class PeerLink {
         this.onConnected = onConnected;
     }
 
+    /**
+     * A silent connection stays open for the requests without a deadline. But it does not count, so that notifications
+     * take the way through RocketMQ.
+     * See {@code PeerConnectionsTest#aTakeoverWaitsForASilentGatewayThatHasALease}.
+     */
     boolean isConnected() {
         PeerClientHandler current = connection;
         return current != null && !current.isSilent();
@@ -100,12 +105,17 @@ final class PeerLink {
     }
 
     private void connect(InetSocketAddress to) {
+        // The link can be closed while another thread looks up the host name. close() finds no new channel then, so a
+        // connection that we opened now would stay open. (PeerLinkTest#aLinkThatIsClosedDuringALookUpDoesNotConnect)
         if (closed) {
             return;
         }
         ChannelFuture connecting = bootstrap.connect(to);
         channel = connecting.channel();
         connecting.addListener(done -> {
+            // A refusal proves that the process has ended, and a takeover then goes on without its answer. After a
+            // time-out, which Netty also reports as a ConnectException, the gateway may be cut off and still serve the
+            // client. (PeerLinkTest#onlyARefusedConnectionShowsThatAGatewayHasStopped)
             isRefused = done.cause() instanceof ConnectException && !(done.cause() instanceof ConnectTimeoutException);
             if (!done.isSuccess()) {
                 failed(String.valueOf(done.cause()));
@@ -121,6 +131,9 @@ final class PeerLink {
     /** The handshake of the connection is complete. */
     void connected(PeerClientHandler handler) {
         pauseMillis = MIN_PAUSE_MILLIS;
+        // With TLS, a channel closes only when its last record is written, so the handshake can still end after
+        // close(). The link must not count as connected then.
+        // (PeerLinkTest#aLinkThatIsClosedDuringItsHandshakeIsNotUsed)
         if (!closed) {
             connection = handler;
             context.meters().links.up();
@@ -129,6 +142,11 @@ final class PeerLink {
         }
     }
 
+    /**
+     * Tells the listeners that the gateway can be asked again. A retired link can also end a silence, but it refuses
+     * the requests that the listeners would send.
+     * See {@code PeerLinkTest#doesNotAnnounceAGatewayWithoutALease}.
+     */
     void announce() {
         if (!closed) {
             onConnected.accept(name);
@@ -137,6 +155,8 @@ final class PeerLink {
 
     /** The connection has ended, before or after the handshake. */
     void disconnected(PeerClientHandler handler) {
+        // A connection that ends during its handshake was never counted, so the gauge would fall below zero.
+        // (PeerLinkTest#aFailedHandshakeDoesNotCountAsALostLink)
         if (connection == handler) {
             connection = null;
             context.meters().links.down();
@@ -155,7 +175,12 @@ final class PeerLink {
         pauseMillis = Math.min(pauseMillis * 2, MAX_PAUSE_MILLIS);
     }
 
-    /** The gateway has lost its lease. Pending requests fail, and the present connection is the last one. */
+    /**
+     * The gateway has lost its lease, so the present connection is the last one. Pending requests fail: those without a
+     * deadline would otherwise keep a group waiting for a gateway that has lost it.
+     * See {@code PeerLinkTest#doesNotConnectAgainToAGatewayWithoutALease}.
+     * See {@code PeerConnectionsTest#onlyTakeoversReachAGatewayWithoutALease}.
+     */
     void retire() {
         closed = true;
         PeerClientHandler current = connection;

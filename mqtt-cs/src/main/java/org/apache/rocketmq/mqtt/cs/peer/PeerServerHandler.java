@@ -72,6 +72,9 @@ final class PeerServerHandler extends PeerHandler {
         if (hello.version() != PeerFrame.VERSION) {
             refuse(Rejection.VERSION, "protocol version " + hello.version() + " (expected: " + PeerFrame.VERSION + ")");
         } else if (!hello.called().equals(context.self()) || hello.caller().equals(context.self())) {
+            // The caller has an outdated address that now leads to this gateway, or two gateways have the same name. We
+            // would answer takeovers in place of the gateway that has the client.
+            // (UntrustedPeersTest#refusesCallsForAnotherGateway)
             refuse(Rejection.NAME, "calls " + hello.called() + " as " + hello.caller());
         } else {
             caller = hello.caller();
@@ -85,6 +88,9 @@ final class PeerServerHandler extends PeerHandler {
 
     private void onProof(PeerFrame.Proof proof) {
         PeerHandshake complete = Objects.requireNonNull(handshake);
+        // While a rolling restart changes the secret, the caller may have the other secret. Our own proof below uses
+        // the secret that fits, because the caller checks only its own.
+        // (PeerTlsTest#acceptsTheOtherSecretAndOptionalTlsDuringAChange)
         String secret = context.settings()
                 .accepted()
                 .secretOf(
@@ -108,7 +114,11 @@ final class PeerServerHandler extends PeerHandler {
         reject(reason, detail);
     }
 
-    /** The caller sends at least three frames in this time. */
+    /**
+     * A caller that hangs keeps its work for a lease, and a close would fail its pending requests. So this longer limit
+     * only frees the connection of a caller that is gone. An idle caller sends pings.
+     * See {@code PeerServerHandlerTest#keepsASilentConnectionLongerThanItsCallerDoes}.
+     */
     @Override
     void checkSilence(long silentNanos) {
         if (silentNanos > 2 * context.settings().lease().toNanos()) {
@@ -135,6 +145,8 @@ final class PeerServerHandler extends PeerHandler {
         unanswered -= weight;
         updateAutoRead();
         if (channel.isActive()) {
+            // The caller would close the connection at a longer frame, and all its requests would fail. So this request
+            // alone fails, with an empty error. (PeerServerHandlerTest#anAnswerThatIsTooLongFailsOnlyItsRequest)
             Payload sent = payload.size() <= PeerFrame.MAX_BYTES ? payload : Payload.EMPTY;
             send(new PeerFrame.Answer(request.number(), ok, sent));
         }
@@ -145,6 +157,12 @@ final class PeerServerHandler extends PeerHandler {
         return Payload.ofUtf8(text.substring(0, Math.min(text.length(), MAX_ERROR_LENGTH)));
     }
 
+    /**
+     * The caller forgets a request at its deadline, and sends further ones, so its own limit does not protect this
+     * gateway. Requests would pile up here behind a slow handler, and answers behind a caller that does not read.
+     * See {@code PeerServerHandlerTest#stopsReadingWhileTooManyBytesAreUnanswered}.
+     * See {@code PeerServerHandlerTest#stopsReadingWhileTheCallerDoesNotReadItsAnswers}.
+     */
     private void updateAutoRead() {
         channel.config().setAutoRead(unanswered <= MAX_UNANSWERED_BYTES && channel.isWritable());
     }

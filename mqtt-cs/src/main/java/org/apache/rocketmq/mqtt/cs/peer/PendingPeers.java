@@ -33,6 +33,10 @@ public final class PendingPeers {
     @SuppressWarnings("FutureReturnValueIgnored")
     public void add(Channel channel) {
         pending.add(channel);
+        // If we refused the new connection, idle connections of one host could keep all gateways out. If we closed the
+        // oldest of all, that host could end the handshake of a distant gateway.
+        // (UntrustedPeersTest#acceptsAGatewayBesideManyStrangers)
+        // (UntrustedPeersTest#manyConnectionsOfOneHostDoNotCloseThoseOfAnother)
         if (pending.size() > MAX_PENDING) {
             Channel closed =
                     FairShares.largest(pending, PendingPeers::addressOf).get(0);
@@ -48,10 +52,16 @@ public final class PendingPeers {
 
     public void remove(Channel channel) {
         pending.remove(channel);
+        // By channel and not by name: a gateway's old connection ends after its new connection has taken the name.
+        // (PeerServerHandlerTest#eachNewConnectionOfAGatewayClosesTheOneBefore)
         accepted.values().remove(channel);
     }
 
-    /** The handshake is complete. Closes the previous connection of this gateway, which must be broken. */
+    /**
+     * The handshake is complete. A gateway connects again only after it has given up its previous connection, so that
+     * connection is closed. A request that is still on its way there could otherwise arrive after later requests.
+     * See {@code PeerConnectionsTest#aNewConnectionOfAGatewayReplacesTheOldOne}.
+     */
     @SuppressWarnings("FutureReturnValueIgnored")
     void accept(String caller, Channel channel) {
         pending.remove(channel);

@@ -7,9 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -42,6 +51,7 @@ class PeerConnectionsTest {
 
     private Duration patience = Duration.ofMillis(300);
     private Duration lease = Duration.ZERO;
+    private Network network = Network.system();
 
     private PeerConnections node(String secret, CountingMeters counting) {
         return node(secret, counting, 0);
@@ -58,7 +68,7 @@ class PeerConnectionsTest {
                 Duration.ofMillis(1_500),
                 null,
                 lease);
-        PeerConnections node = new PeerConnections(Host.system(), Network.system(), settings, counting);
+        PeerConnections node = new PeerConnections(Host.system(), network, settings, counting);
         node.serve(Service.TAKEOVER, (caller, request) -> CompletableFuture.completedStage(request));
         open.add(node);
         return node;
@@ -439,5 +449,78 @@ class PeerConnectionsTest {
         caller.send(new PeerFrame.Welcome(handshake.calledProof(SECRET)));
         await().until(() -> one.isLinked("two"));
         return caller;
+    }
+
+    @Test
+    void aGatewayWithANewLeaseIsNoLongerListedAsWithoutALease() {
+        lease = Duration.ofMinutes(10);
+        PeerConnections one = node(SECRET, meters);
+        connect(one, node(SECRET, meters2));
+        view.remove("two");
+        await().until(() -> one.withoutLease().contains("two"));
+
+        view.add("two", node(SECRET, meters2).bind("two"), 2);
+
+        await().until(() -> one.isLinked("two"));
+        assertThat(one.withoutLease()).isEmpty();
+    }
+
+    @Test
+    void aGatewayThatStartsAgainAtItsAddressDoesNotCountAsStopped() {
+        network = new RefusesOnce();
+        PeerConnections one = node(SECRET, meters);
+        one.bind("one");
+        String address = node(SECRET, meters2).bind("two");
+        view.add("two", address, 1);
+        one.follow(view);
+        await().until(() -> one.hasStopped("two"));
+
+        view.add("two", address, 2);
+
+        await().until(() -> !one.hasStopped("two"));
+    }
+
+    /** The first attempt to connect is refused, and the later attempts get no result. */
+    private static final class RefusesOnce implements Network {
+        private final AtomicInteger attempts = new AtomicInteger();
+
+        @Override
+        public EventLoopGroup newLoops(int threads, String name) {
+            return Network.system().newLoops(threads, name);
+        }
+
+        @Override
+        public ServerChannel newServerSocket() {
+            return Network.system().newServerSocket();
+        }
+
+        @Override
+        public Channel newSocket() {
+            Channel socket = Network.system().newSocket();
+            socket.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+                @Override
+                public void connect(
+                        ChannelHandlerContext ctx, SocketAddress to, SocketAddress from, ChannelPromise promise) {
+                    if (attempts.getAndIncrement() == 0) {
+                        promise.tryFailure(new ConnectException("refused"));
+                    }
+                }
+            });
+            return socket;
+        }
+    }
+
+    @Test
+    void aListenerThatFailsDoesNotAffectTheOthers() {
+        PeerConnections one = node(SECRET, meters);
+        List<String> linked = new CopyOnWriteArrayList<>();
+        one.onLink(name -> {
+            throw new IllegalStateException("a fault in a listener");
+        });
+        one.onLink(linked::add);
+
+        connect(one, node(SECRET, meters2));
+
+        await().until(() -> linked.contains("two"));
     }
 }
