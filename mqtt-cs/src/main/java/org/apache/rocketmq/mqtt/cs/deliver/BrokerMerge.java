@@ -252,7 +252,7 @@ final class BrokerMerge extends QueueDelivery.Merge {
             QueueDelivery first = earliest;
             // With a full window, a queue without a position has nothing that could be sent.
             StoredMessage next =
-                    first == null || (isWindowFull && positionOf(first) == Cursor.NONE) ? null : first.seekNext();
+                    first == null || (isWindowFull && seekPosition(first) == Cursor.NONE) ? null : first.seekNext();
             // A publisher has sent m1 to queue A, and then m2 to queue B. A has reported its change before B could show
             // m2, but that report may still wait for the event loop. So the merge takes m2 first, and only then looks
             // at the other queues. In the opposite order it could miss m1, and send m2 first
@@ -267,9 +267,9 @@ final class BrokerMerge extends QueueDelivery.Merge {
                 setWaiting(awaitOtherBrokers(first, next));
                 return isWaiting ? null : next;
             }
-            if (second != null && (first == null || limit < positionOf(first))) {
+            if (second != null && (first == null || limit < seekPosition(first))) {
                 setEarliest(second.queue);
-            } else if (second != null && positionOf(second.queue) != limit) {
+            } else if (second != null && seekPosition(second.queue) != limit) {
                 // The position of the other queue has risen, which the heap is not told. The message would otherwise
                 // wait for a position that no message has.
                 changed(second.queue);
@@ -306,7 +306,7 @@ final class BrokerMerge extends QueueDelivery.Merge {
         // A message of the absence belongs to a backlog, even if the client was away for less than a second
         // (BrokerMergeTest#aRecentMessageOfTheAbsenceBelongsToABacklog).
         isLive = context.loop.scheduler.nowMillis() - nextStoredAtMillis < BACKLOG_MILLIS
-                && !source.subscription.mayBeOfAbsence(next, broker);
+                && !source.subscription.askIfOfAbsence(next, broker);
         isStuck = false;
         awaitsBacklog = awaitedCut == null && findBacklogElsewhere(session);
         return awaitedCut != null || awaitsBacklog;
@@ -451,13 +451,13 @@ final class BrokerMerge extends QueueDelivery.Merge {
         for (var first = update(false).first();
                 first != null && first.position() < position;
                 first = update(false).first()) {
-            if (first.queue.nextPosition() < position) {
+            if (first.queue.seekNextPosition() < position) {
                 return false;
             }
             // The queue has moved on since the heap got its position.
             changed(first.queue);
         }
-        return earliest == null || earliest.nextPosition() >= position;
+        return earliest == null || earliest.seekNextPosition() >= position;
     }
 
     @Override
@@ -480,7 +480,7 @@ final class BrokerMerge extends QueueDelivery.Merge {
                 // Before the position is read: a message that arrived between the two calls would otherwise be neither
                 // in the position nor reported.
                 queue.subscription.reportNextChange();
-                heap.update(entry, positionOf(queue, atMostOnce));
+                heap.update(entry, seekPosition(queue, atMostOnce));
                 if (queue.mustFetchPosition()) {
                     toFetch.add(queue);
                 }
@@ -489,13 +489,13 @@ final class BrokerMerge extends QueueDelivery.Merge {
         return heap;
     }
 
-    private long positionOf(QueueDelivery queue) {
-        return positionOf(queue, isWindowFull);
+    private long seekPosition(QueueDelivery queue) {
+        return seekPosition(queue, isWindowFull);
     }
 
     /** Messages of QoS 0 overtake messages that wait for the window, but not other messages of QoS 0. */
-    private static long positionOf(QueueDelivery queue, boolean atMostOnce) {
-        return atMostOnce && queue.needsWindow() ? queue.nextPositionAtMostOnce() : queue.nextPosition();
+    private static long seekPosition(QueueDelivery queue, boolean atMostOnce) {
+        return atMostOnce && queue.needsWindow() ? queue.seekNextPositionAtMostOnce() : queue.seekNextPosition();
     }
 
     /** Whether room in the window would let a queue send or fetch. Then an acknowledgement must wake the merge. */
@@ -573,7 +573,7 @@ final class BrokerMerge extends QueueDelivery.Merge {
 
     void giveUpUnreadable() {
         for (QueueDelivery queue : queues) {
-            if (positionOf(queue) != Cursor.NONE && queue.giveUpWaiting()) {
+            if (seekPosition(queue) != Cursor.NONE && queue.giveUpWaiting()) {
                 changed(queue);
                 reportGivenUp(queue);
                 ready();

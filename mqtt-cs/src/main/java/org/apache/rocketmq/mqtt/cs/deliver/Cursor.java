@@ -213,8 +213,11 @@ final class Cursor {
         return position < lowestPosition() || sentAhead.contains(position);
     }
 
-    /** No message that the cursor has yet to return is before this log position; {@link #NONE} if it knows of none. */
-    long nextPosition() {
+    /**
+     * {@linkplain #seekNext Seeks} the next message, and returns a log position. No message that the cursor has yet to
+     * return is before that position; it is {@link #NONE} if the cursor knows of no message.
+     */
+    long seekNextPosition() {
         // This must precede the look at the window. Another thread may move a message from the unread ones into the
         // window; in the opposite order, neither would show it
         // (QueueDeliveryTest#aMessageThatIsReadWhileTheCursorLooksIsNotMissed).
@@ -263,13 +266,13 @@ final class Cursor {
     }
 
     /**
-     * Like {@link #nextPosition}, if only messages of QoS 0 from a log position on count. If the queue has had none,
-     * only an unread entry can have such a message, and the backlog of QoS 1 and 2 holds up no other queue.
+     * Like {@link #seekNextPosition}, if only messages of QoS 0 from a log position on count. If the queue has had
+     * none, only an unread entry can have such a message, and the backlog of QoS 1 and 2 holds up no other queue.
      */
-    long nextPositionAtMostOnce(long position) {
+    long seekNextPositionAtMostOnce(long position) {
         long unread = queue.unreadFrom();
         long lowest = Math.max(position, lowestPosition());
-        return queue.latestAtMostOnce() >= lowest ? nextPosition() : Math.max(unread, lowest);
+        return queue.latestAtMostOnce() >= lowest ? seekNextPosition() : Math.max(unread, lowest);
     }
 
     /**

@@ -200,7 +200,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
      * See {@code CursorTest#isReleasedOnlyAtTheEndAndItsSuccessorContinuesThere}. The retry queue keeps its cursor.
      */
     boolean releaseCursor() {
-        if (cursor != null && copies == null && cursor.nextPosition() == Cursor.NONE) {
+        if (cursor != null && copies == null && cursor.seekNextPosition() == Cursor.NONE) {
             sentUpTo = sentUpTo();
             reachedOffset = reachedOffset();
             cursor.close();
@@ -280,14 +280,15 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     /**
-     * See {@link Cursor#nextPosition}. Other queues must not send a message behind this position. Without its route,
-     * the queue may have messages that no gateway announces, so the position then ends where the broker was last asked.
+     * See {@link Cursor#seekNextPosition}. Other queues must not send a message behind this position. Without its
+     * route, the queue may have messages that no gateway announces, so the position then ends where the broker was last
+     * asked. Also ends the state of {@link #giveUpWaiting} if the queue has recovered.
      */
-    long nextPosition() {
+    long seekNextPosition() {
         long position = Math.min(
                 cursor == null
                         ? Math.max(subscription.expectedFrom(broker, checkedTo), sentUpTo)
-                        : cursor.nextPosition(),
+                        : cursor.seekNextPosition(),
                 unroutedFrom());
         // A queue that was given up counts again as soon as it has a message, or expects none. Otherwise the other
         // queues would overtake it for the rest of the connection
@@ -304,7 +305,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     boolean expectsMessages() {
         return !isUnreadable
                 && !subscription.isPaused()
-                && (cursor == null ? subscription.expectsMessages(broker) : cursor.nextPosition() != Cursor.NONE);
+                && (cursor == null ? subscription.expectsMessages(broker) : cursor.seekNextPosition() != Cursor.NONE);
     }
 
     /** See {@link SubscriptionTerms#unroutedFrom}. */
@@ -350,7 +351,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         // were given up too, the readable queues would overtake each other
         // (OrderAcrossQueuesTest#keepsTheOrderOfTheOtherQueuesWhenItGivesUpOne).
         boolean awaitsItsTurn = seekNext() != null || (cursor != null && (cursor.needsFetch() || cursor.isSkipping()));
-        boolean isStuck = !awaitsItsTurn && nextPosition() != Cursor.NONE;
+        boolean isStuck = !awaitsItsTurn && seekNextPosition() != Cursor.NONE;
         isUnreadable |= isStuck;
         return isStuck;
     }
@@ -364,10 +365,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     /**
-     * Like {@link #nextPosition}, for the messages of QoS 0 behind a message that {@linkplain #needsWindow waits}.
+     * Like {@link #seekNextPosition}, for the messages of QoS 0 behind a message that {@linkplain #needsWindow waits}.
      * Messages of QoS 0 in other queues must not overtake them. A named queue sends nothing with QoS 0.
      */
-    long nextPositionAtMostOnce() {
+    long seekNextPositionAtMostOnce() {
         if (context.receiver.acknowledgesAll()) {
             return Cursor.NONE;
         }
@@ -376,8 +377,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         // later messages go out with QoS 0 however they were published, so each of them counts
         // (OrderAcrossQueuesTest#keepsTheOrderOfQos0BehindAnOverlapThatWaitsForTheWindow).
         return subscription.granted == Qos.AT_MOST_ONCE && source.mayHaveFurther()
-                ? source.nextPosition()
-                : source.nextPositionAtMostOnce(subscription.presentSince(broker));
+                ? source.seekNextPosition()
+                : source.seekNextPositionAtMostOnce(subscription.presentSince(broker));
     }
 
     boolean isUnreadable() {
@@ -389,8 +390,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     /**
-     * Whether the last {@link #nextPosition} was only a lower limit, and a fetch must tell the real position. A queue
-     * that was given up must fetch too: only a message ends that state.
+     * Whether the last {@link #seekNextPosition} was only a lower limit, and a fetch must tell the real position. A
+     * queue that was given up must fetch too: only a message ends that state.
      */
     boolean mustFetchPosition() {
         return cursor != null && cursor.needsFetch() && (isUnreadable || !cursor.hasSeenNext());
@@ -486,7 +487,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             return Result.SKIPPED;
         }
         Qos qos = qosOf(next, others);
-        Omission omission = subscription.omission(next, qos, broker);
+        Omission omission = subscription.decideOmission(next, qos, broker);
         // The trimmer has looked at the backlog up to some message. Behind that, it has nothing to say.
         if (trimmer != null && trimmer.endsBefore(next)) {
             closeTrimmer();
@@ -513,7 +514,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             return Result.DELAYED;
         }
         if (isRetry(next)) {
-            copies().startDelay(next, subscription.mayBeOfAbsence(next, broker));
+            copies().startDelay(next, subscription.askIfOfAbsence(next, broker));
             if (copies().isDelayed()) {
                 return Result.DELAYED;
             }
@@ -589,7 +590,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
      * The trimmer looks only when the message could be sent, because newer messages can come while the window is full.
      */
     private void lookAhead(Cursor source, StoredMessage next, Qos qos) {
-        boolean hasWaited = subscription.mayBeOfAbsence(next, broker)
+        boolean hasWaited = subscription.askIfOfAbsence(next, broker)
                 || context.loop.host.millis() - next.storedAtMillis() >= Expiry.GRACE_MILLIS;
         if (hasWaited && (qos == Qos.AT_MOST_ONCE || merge.room() > 0)) {
             if (trimmer == null) {
@@ -603,7 +604,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     /** Whether the receiver would get a later message of the queue, unless a still later one displaces it. */
     private boolean isWanted(StoredMessage later) {
         Qos qos = qosOf(later, overlapping(later));
-        return subscription.omission(later, qos, broker) == null
+        return subscription.decideOmission(later, qos, broker) == null
                 && context.omissions.isIncluded(
                         OutgoingMessage.single(later.message(), qos, 0, sourceOf(later), subscription.options));
     }
@@ -636,7 +637,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         for (QueueDelivery overlap : others) {
             if (!overlap.subscription.isPaused()
                     && overlap.seekNext() == null
-                    && overlap.nextPosition() <= next.commitLogOffset()) {
+                    && overlap.seekNextPosition() <= next.commitLogOffset()) {
                 return overlap;
             }
         }

@@ -131,7 +131,7 @@ public final class QueueSubscription extends SubscriptionTerms {
                 // An older retained message of the topic could follow
                 // (OfferedMessagesTest#declinesWhileRetainedMessagesOfTheSubscriptionAreDue).
                 && !hasRetainedQueries
-                && omission(unplaced, Qos.AT_LEAST_ONCE, offer.broker()) == null;
+                && decideOmission(unplaced, Qos.AT_LEAST_ONCE, offer.broker()) == null;
     }
 
     @Override
@@ -189,10 +189,10 @@ public final class QueueSubscription extends SubscriptionTerms {
         return delivery;
     }
 
-    /** See {@link Cursor#nextPosition}. */
-    long nextPosition(String broker) {
+    /** See {@link Cursor#seekNextPosition}. */
+    long seekNextPosition(String broker) {
         QueueDelivery delivery = find(broker);
-        return delivery == null ? expectedFrom(broker, 0) : delivery.nextPosition();
+        return delivery == null ? expectedFrom(broker, 0) : delivery.seekNextPosition();
     }
 
     /**
@@ -211,7 +211,7 @@ public final class QueueSubscription extends SubscriptionTerms {
      * position, although it still has messages. See {@code QueueDeliveryTest#anUnreadableQueueHasNotPassedItsMessages}.
      */
     public boolean hasPassed(StartPoint point) {
-        return point.marks().entrySet().stream().allMatch(end -> nextPosition(end.getKey()) >= end.getValue())
+        return point.marks().entrySet().stream().allMatch(end -> seekNextPosition(end.getKey()) >= end.getValue())
                 && deliveries.stream().noneMatch(QueueDelivery::isUnreadable);
     }
 
@@ -223,7 +223,7 @@ public final class QueueSubscription extends SubscriptionTerms {
                 .toList();
     }
 
-    /** Tells a count what {@link #omission} will decide, apart from expiry and limits. */
+    /** Tells a count what {@link #decideOmission} will decide, apart from expiry and limits. */
     UnreadQueue unread(StartPoint known) {
         UnreadQueue all = UnreadQueue.of(queue, filter, position());
         // The count is only a limit: the rights decide for each topic, and the client may have acknowledged the

@@ -228,7 +228,7 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
     boolean isNext(QueueSubscription own, String broker, long position) {
         return subscriptions.size() <= Slices.SIZE
                 && own.lacks(broker, position)
-                && subscriptions.stream().allMatch(each -> each == own || each.nextPosition(broker) == Cursor.NONE)
+                && subscriptions.stream().allMatch(each -> each == own || each.seekNextPosition(broker) == Cursor.NONE)
                 && areOtherBrokersAtEnd(broker);
     }
 
@@ -337,7 +337,7 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
                 return merge.hasReached(position);
             }
         }
-        return subscriptions.stream().allMatch(each -> each.nextPosition(broker) >= position);
+        return subscriptions.stream().allMatch(each -> each.seekNextPosition(broker) >= position);
     }
 
     void close() {

@@ -105,9 +105,16 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
         return absence != null;
     }
 
-    /** Whether a message may have been stored before the client connected again. */
-    boolean mayBeOfAbsence(StoredMessage message, String broker) {
-        return absence != null && absence.mayInclude(message, broker);
+    /**
+     * Returns whether a message may have been stored before the client connected again. If its broker has not told the
+     * end of its log yet, the broker is {@linkplain Absence#learnEnd asked}; the result does not wait for the answer.
+     */
+    boolean askIfOfAbsence(StoredMessage message, String broker) {
+        if (absence == null) {
+            return false;
+        }
+        absence.learnEnd(broker);
+        return absence.mayInclude(message, broker);
     }
 
     /** Delivers only the topics that pass this test from now on. Null allows all topics. */
@@ -132,9 +139,12 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
         return readable != null && !readable.test(message.topic());
     }
 
-    /** Why a message is not delivered; null if it is delivered. Counts nothing. */
+    /**
+     * Decides why a message is not delivered; null if it is delivered. Counts nothing, but may {@linkplain
+     * #askIfOfAbsence ask} the broker.
+     */
     @Nullable
-    Omission omission(StoredMessage stored, Qos qos, String broker) {
+    Omission decideOmission(StoredMessage stored, Qos qos, String broker) {
         Message message = stored.message();
         if (withholds(stored)) {
             return Omission.DENIED;
@@ -146,7 +156,7 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
         // A subscriber that was connected gets a little more time, or the way through the broker would use up a very
         // short lifetime. A subscriber that was away gets none
         // (Message5ConformanceTest#connectedSubscribersGetAMessageWithoutLifetime).
-        if (expiresAt != 0 && !mayBeOfAbsence(stored, broker)) {
+        if (expiresAt != 0 && !askIfOfAbsence(stored, broker)) {
             expiresAt = Expiry.whileConnected(stored);
         }
         Omission omission = context.omissions.find(message, stored.storedAtMillis(), expiresAt, qos, options);
@@ -160,13 +170,13 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
         }
         // The last gateway may have sent the message, and crashed before it stored its position. QoS 0 means at most
         // once, so the message is skipped (QueueDeliveryTest#aMessageOfQos0FromTheAbsenceIsNotSent).
-        if (qos == Qos.AT_MOST_ONCE && mayBeOfAbsence(stored, broker)) {
+        if (qos == Qos.AT_MOST_ONCE && askIfOfAbsence(stored, broker)) {
             return granted == Qos.AT_MOST_ONCE ? Omission.AWAY_AT_QOS_0 : Omission.STORED_WHILE_AWAY;
         }
         return null;
     }
 
-    /** Messages that certainly have an {@link #omission}, unless another subscription delivers them from its queue. */
+    /** Messages that are certainly omitted, unless another subscription delivers them from its queue. */
     Unwanted unwanted(String broker) {
         long now = context.omissions.takesExpired() ? 0 : context.loop.host.millis();
         // A named queue keeps the messages of QoS 0 from its absence, so the store may skip only expired ones.
@@ -315,7 +325,7 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
     }
 
     /**
-     * Like {@link Cursor#nextPosition}, before the first messages have arrived from the broker.
+     * What {@link Cursor#seekNextPosition} would return, before the first messages have arrived from the broker.
      *
      * @param checkedTo see {@link #unroutedFrom}
      */

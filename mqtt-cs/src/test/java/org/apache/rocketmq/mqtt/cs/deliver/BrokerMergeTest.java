@@ -337,7 +337,7 @@ final class BrokerMergeTest {
         ax.showEarly("early", 0);
         session.received();
 
-        assertThat(a.at("x").nextPosition()).isLessThan(b.at("x").nextPosition());
+        assertThat(a.at("x").seekNextPosition()).isLessThan(b.at("x").seekNextPosition());
     }
 
     @Test

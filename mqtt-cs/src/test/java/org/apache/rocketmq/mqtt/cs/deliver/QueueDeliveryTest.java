@@ -478,7 +478,7 @@ final class QueueDeliveryTest {
         queue.beforeUnreadFrom =
                 () -> queue.window = MessageWindow.emptyAt(0).append(queue.entries, Integer.MAX_VALUE, Long.MAX_VALUE);
 
-        assertThat(subscription.nextPosition("x")).isEqualTo(position);
+        assertThat(subscription.seekNextPosition("x")).isEqualTo(position);
     }
 
     @Test

@@ -38,6 +38,8 @@ final class SilentBrokerTest {
         Absence absence = absence();
         session.brokers.told = ANSWER;
 
+        absence.learnEnd("x");
+
         assertThat(absence.mayInclude(NEW, "x")).isFalse();
         assertThat(session.brokers.questions).isOne();
     }
@@ -45,13 +47,26 @@ final class SilentBrokerTest {
     @Test
     void itsMessagesCauseOneFurtherRequest() {
         Absence absence = absence();
-        assertThat(absence.mayInclude(NEW, "x")).isTrue();
+        absence.learnEnd("x");
+        absence.learnEnd("x");
         assertThat(absence.mayInclude(NEW, "x")).isTrue();
         assertThat(session.brokers.questions).isEqualTo(2);
 
         Objects.requireNonNull(session.brokers.answer).complete(ANSWER);
 
         assertThat(absence.mayInclude(NEW, "x")).isFalse();
+    }
+
+    @Test
+    void onlyASubscriptionThatDecidesOnAMessageAsksAgain() {
+        Absence absence = absence();
+        session.resume("a", 1, session.brokers.recentPoint(), absence);
+        assertThat(absence.mayInclude(NEW, "x")).isTrue();
+        assertThat(session.brokers.questions).isOne();
+
+        session.queue("a", "x").storeAndRead("m", 0);
+
+        assertThat(session.brokers.questions).isEqualTo(2);
     }
 
     @Test

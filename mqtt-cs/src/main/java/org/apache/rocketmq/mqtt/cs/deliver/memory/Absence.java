@@ -68,21 +68,24 @@ public final class Absence {
     }
 
     /**
-     * Whether a message may have been stored before the client connected again. Asks a broker again if it has not told
-     * the end of its log yet.
+     * To be called for a message of a broker, before {@link #mayInclude}. If the CONNACK has not waited for the broker,
+     * its answer may have come since. See {@code SilentBrokerTest#aLateAnswerEndsTheAbsenceWithoutAFurtherRequest}. If
+     * not, the message shows that the broker works again, so it is asked once more.
+     * See {@code SilentBrokerTest#itsMessagesCauseOneFurtherRequest}.
      */
-    public boolean mayInclude(StoredMessage message, String broker) {
-        if (end.at(broker) != StartPoint.UNKNOWN) {
-            return message.commitLogOffset() < end.at(broker);
-        }
-        // The CONNACK has not waited for this broker. Its answer may have come since
-        // (SilentBrokerTest#aLateAnswerEndsTheAbsenceWithoutAFurtherRequest). If not, this message shows that it works
-        // again (SilentBrokerTest#itsMessagesCauseOneFurtherRequest).
-        if (latestEnd.at(broker) == StartPoint.UNKNOWN) {
+    public void learnEnd(String broker) {
+        if (end.at(broker) == StartPoint.UNKNOWN && latestEnd.at(broker) == StartPoint.UNKNOWN) {
             complete(queues.pointSince(sinceNanos));
             if (latestEnd.at(broker) == StartPoint.UNKNOWN) {
                 askAgain();
             }
+        }
+    }
+
+    /** Whether a message may have been stored before the client connected again, by the answers that are known. */
+    public boolean mayInclude(StoredMessage message, String broker) {
+        if (end.at(broker) != StartPoint.UNKNOWN) {
+            return message.commitLogOffset() < end.at(broker);
         }
         // The late answer also covers messages from after the CONNACK, which the client must get. So the time of the
         // message decides (AbsenceTest#deliversQos0AfterTheConnackAlthoughTheBrokerHasNotToldItsEnd). If the clock of
