@@ -66,6 +66,8 @@ final class BacklogSkipper {
         Omission away = usual.granted() == Qos.AT_MOST_ONCE ? Omission.AWAY_AT_QOS_0 : Omission.STORED_WHILE_AWAY;
         cursor.skip(discarded == null ? usual : discarded, skipped -> {
             if (skipped.entries() == 0) {
+                // The store may be unable to skip anything in this queue. A request before each fetch would then double
+                // the requests (QueueDeliveryTest#asksLessOftenToSkipWhileTheStoreSkipsNothing).
                 neededInRow = Math.min(2 * neededInRow, MOST_IN_ROW);
             } else {
                 neededInRow = FEWEST_IN_ROW;

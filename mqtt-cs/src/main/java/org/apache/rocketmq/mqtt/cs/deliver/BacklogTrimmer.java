@@ -78,6 +78,10 @@ final class BacklogTrimmer {
         this.onRead = onRead;
     }
 
+    /**
+     * A topic of {@code backlogLatestOnly} does not count for a rule of {@code backlogMaxMessages} that matches too.
+     * See {@code BacklogLimitsTest#eachRuleCountsItsOwnTopicsOfAQueue}.
+     */
     private @Nullable Rule ruleOf(StoredMessage message) {
         TopicName topic = message.message().topic();
         BacklogLimits limits = context.loop.limits;
@@ -88,14 +92,24 @@ final class BacklogTrimmer {
     void lookBehind(StoredMessage next) {
         Rule rule = Objects.requireNonNull(ruleOf(next));
         Scan last = scans.get(rule);
+        // Each notification of the queue brings the same message here again. A new scan would discard the running one,
+        // and a busy queue might never finish any
+        // (BacklogTrimmerTest#startsNoSecondScanWhileTheFirstWaitsForTheBroker). A message that is displaced stays
+        // displaced however the queue grows, so it is dropped without a new scan
+        // (BacklogTrimmerTest#dropsAllThatAScanHasDisplacedBeforeItScansAgain).
         if (running != null || (last != null && (last.displaces(next) || !last.isOutdated()))) {
             return;
         }
+        // The new scan replaces the old one, whose topics would stay in the memory budget
+        // (BacklogTrimmerTest#freesTheTopicsOfAllScansAtTheFirstMessageBehindThem).
         if (last != null) {
             last.release();
         }
         Scan scan = new Scan(rule, next.commitLogOffset());
         scans.put(rule, scan);
+        // The scan may find no later message. When its end wakes the delivery, endsBefore would then close this
+        // trimmer, and the next trimmer would scan for the same message
+        // (BacklogTrimmerTest#aScanThatFindsNothingIsNotRepeatedForItsMessage).
         newest = Math.max(newest, next.commitLogOffset());
         running = scan;
         scan.start();
@@ -116,7 +130,13 @@ final class BacklogTrimmer {
         return LATEST.equals(rule) ? Omission.SUPERSEDED : Omission.TOO_MANY;
     }
 
-    /** The displaced messages of a queue with this filter; null unless one scan decides on all its topics. */
+    /**
+     * The displaced messages of a queue with this filter; null unless one scan decides on all its topics. The store
+     * skips all entries before a position without reading their topics, so it would also skip the messages that another
+     * rule keeps. See {@code BacklogLimitsTest#aSkipPassesNoMessageOfAnotherRule}. The latest message of each topic
+     * gives one position only if the queue has one topic.
+     * See {@code BacklogLimitsTest#skipsToTheLatestMessageOfAQueueWithOneTopic}.
+     */
     @Nullable
     Unwanted displaced(TopicFilter filter) {
         BacklogLimits limits = context.loop.limits;
@@ -127,7 +147,11 @@ final class BacklogTrimmer {
         return scan == null ? null : Unwanted.all(scan.oldestKept, Long.MAX_VALUE);
     }
 
-    /** Whether nothing is known of this message and the later ones. */
+    /**
+     * Whether nothing is known of this message and the later ones. The message for which a scan began may expire while
+     * the scan runs. The scan then serves the next message, although it has not seen that message yet.
+     * See {@code BacklogTrimmerTest#aScanGoesOnIfItsMessageExpiresMeanwhile}.
+     */
     boolean endsBefore(StoredMessage next) {
         return running == null && next.commitLogOffset() > newest;
     }
@@ -166,7 +190,7 @@ final class BacklogTrimmer {
 
         private long end;
 
-        /** The log position of the last candidate. An early message comes again as an entry. */
+        /** The log position of the last candidate. */
         private long before = Long.MAX_VALUE;
 
         // What the window had when the scan ended.
@@ -194,7 +218,15 @@ final class BacklogTrimmer {
             return message.commitLogOffset() < kept;
         }
 
-        /** The reads of repeated scans stay in proportion to the new messages. */
+        /**
+         * Whether newer messages may displace a message that this scan has kept. A scan after each new message would
+         * read a long backlog again and again, so the queue must have grown by a part of what the scan has read.
+         * See {@code BacklogTrimmerTest#scansAgainOnlyWhenTheQueueHasGrownByAQuarterOfTheLastScan}. Early messages are
+         * new too, but do not move the end of the window. See {@code BacklogTrimmerTest#scansAgainForNewEarlyMessages}.
+         *
+         * <p>After the broker has lost messages, the offsets begin lower, and do not show that the queue has grown.
+         * See {@code BacklogTrimmerTest#scansAgainAfterTheBrokerHasLostMessages}.
+         */
         boolean isOutdated() {
             MessageWindow window = window();
             long growth = window.end() - knownEnd;
@@ -211,10 +243,16 @@ final class BacklogTrimmer {
         void start() {
             request(cursor.queue()::end, this::start, queueEnd -> {
                 MessageWindow window = window();
+                // After a resume, the window is still catching up, and the newest messages are only at the broker. From
+                // the end of the window, the scan would keep messages that they displace
+                // (BacklogTrimmerTest#countsTheEntriesThatTheWindowHasYetToRead).
                 end = Math.max(queueEnd, window.end());
                 from = end;
                 MessageWindow early = window.early();
-                if (end == window.end()) { // otherwise they are among the entries
+                // Early messages are the newest only if the window has all entries. Otherwise they are among the
+                // entries, and an early message that was taken first would hide the newer entries from take
+                // (BacklogTrimmerTest#anEarlyMessageHidesNoNewerEntry).
+                if (end == window.end()) {
                     for (long number = early.end() - 1; number >= early.first(); number--) {
                         take(candidatesIn(early.get(number)));
                     }
@@ -226,6 +264,10 @@ final class BacklogTrimmer {
 
         private void proceed() {
             MessageWindow window = window();
+            // The scan stops at the oldest message to keep, so the store can skip the rest unread
+            // (BacklogLimitsTest#keepsTheNewestMessagesWithoutReadingTheOthers). It also stops if the broker has lost
+            // messages during a fetch. Its offsets may then be beyond the queue, and each fetch would fail while the
+            // delivery waits (BacklogTrimmerTest#aScanEndsWhenTheBrokerHasLostTheEntriesThatItReads).
             while (lacking > 0 && from > cursor.offset() && window.generation() == generation) {
                 if (from <= window.first() || from > window.end()) {
                     fetch(Math.max(cursor.offset(), from - PAGE));
@@ -236,6 +278,8 @@ final class BacklogTrimmer {
             knownEnd = Math.max(end, window.end());
             knownEarly = lastEarly(window);
             running = null;
+            // If the scan ends inside lookBehind, its caller goes on. Otherwise the delivery has stopped, and only this
+            // call wakes it (BacklogTrimmerTest#aScanThatFindsNothingIsNotRepeatedForItsMessage).
             if (isAwaited) {
                 onRead.run();
             }
@@ -253,13 +297,17 @@ final class BacklogTrimmer {
                 slice.messages().stream()
                         .filter(entry -> entry.offset() < from)
                         .forEach(entry -> found.addAll(candidatesIn(entry)));
+                // A broker may answer with only the first entries of the page. The rest are newer, and must be taken
+                // before these (BacklogTrimmerTest#readsAWholePageAlsoIfTheBrokerAnswersInParts).
                 if (slice.next() < from) {
                     fetch(first, slice.next(), found);
                     return;
                 }
                 take(found);
                 from = first;
-                context.execute(ifRunning(this::proceed)); // a store may answer at once
+                // A store may answer at once. A direct call would then read the whole backlog in one task of the event
+                // loop, with a deeper stack for each page (BacklogTrimmerTest#otherTasksRunBetweenThePagesOfAScan).
+                context.execute(ifRunning(this::proceed));
             });
         }
 
@@ -271,11 +319,17 @@ final class BacklogTrimmer {
                                 cursor.queue().name(),
                                 fault);
                         context.meters.readRetries.increment();
+                        // The delivery goes on waiting. If the scan ended here, the client would get the messages that
+                        // the limit discards (BacklogTrimmerTest#waitsForAFailedReadAndRepeatsItAfterAPause).
                         Future<?> unused = context.schedule(retryDelay, ifRunning(again));
                         retryDelay = context.loop.nextRetry(retryDelay);
                     });
         }
 
+        /**
+         * The subscription may end while the store is asked. The answer would then add topics to the memory budget that
+         * nothing releases. See {@code BacklogTrimmerTest#anAnswerAfterTheEndOfTheSubscriptionTakesNoMemory}.
+         */
         private Runnable ifRunning(Runnable step) {
             return () -> {
                 if (running == this) {
@@ -297,6 +351,8 @@ final class BacklogTrimmer {
         private void take(List<Candidate> found) {
             for (int i = found.size() - 1; i >= 0 && lacking > 0; i--) {
                 Candidate each = found.get(i);
+                // A message can be both early and an entry. If it counted twice, one message too few would be kept
+                // (BacklogTrimmerTest#anEarlyMessageThatIsAlsoAnEntryCountsOnce).
                 if (each.position < before) {
                     before = each.position;
                     newest = Math.max(newest, before);
@@ -311,6 +367,8 @@ final class BacklogTrimmer {
 
         private void remember(Map<TopicName, Long> positions, Candidate message) {
             MemoryBudget budget = context.loop.cache.budget();
+            // A queue can have any number of topics. A topic that is not remembered displaces nothing, so all its
+            // messages are delivered (BacklogLimitsTest#deliversTheTopicsForWhichItHasNoMemory).
             boolean hasRoom = bytes < Math.max(MemoryBudget.MIN_ALLOWANCE, budget.room(Use.SESSIONS) / MEMORY_SHARE);
             if (hasRoom && positions.putIfAbsent(message.topic, message.position) == null) {
                 int size = BYTES_PER_TOPIC + message.topic.value().length();

@@ -250,7 +250,9 @@ final class BrokerMerge extends QueueDelivery.Merge {
     private @Nullable StoredMessage chooseNext() {
         while (true) {
             QueueDelivery first = earliest;
-            // With a full window, a queue without a position has nothing that could be sent.
+            // With a full window, a queue without a position has nothing that could be sent. Its next message needs
+            // room, and would hold up the messages of QoS 0 in the other queues
+            // (BrokerMergeTest#aMessageOfQos0WakesAMergeThatWaitsForTheWindow).
             StoredMessage next =
                     first == null || (isWindowFull && seekPosition(first) == Cursor.NONE) ? null : first.seekNext();
             // A publisher has sent m1 to queue A, and then m2 to queue B. A has reported its change before B could show
@@ -262,6 +264,8 @@ final class BrokerMerge extends QueueDelivery.Merge {
             PositionHeap.Entry<QueueDelivery> second = others.first();
             long limit = second == null ? Cursor.NONE : second.position();
             boolean isPaused = first != null && first.subscription.isPaused();
+            // A paused queue keeps its place in the order, but sends nothing: its SUBACK or its retained messages come
+            // first (BrokerMergeTest#aSubscriptionWithoutItsSubAckKeepsAMessageThatItsRetainedListMayLack).
             if (first != null && next != null && next.commitLogOffset() <= limit && !isPaused) {
                 // If the message must wait, the timer finds out whether the other broker fails meanwhile.
                 setWaiting(awaitOtherBrokers(first, next));
@@ -271,7 +275,8 @@ final class BrokerMerge extends QueueDelivery.Merge {
                 setEarliest(second.queue);
             } else if (second != null && seekPosition(second.queue) != limit) {
                 // The position of the other queue has risen, which the heap is not told. The message would otherwise
-                // wait for a position that no message has.
+                // wait for a position that no message has
+                // (BrokerMergeTest#anEarlyMessageDoesNotWaitForAPositionThatHasRisen).
                 changed(second.queue);
             } else if (first != null
                     && next != null
@@ -284,7 +289,8 @@ final class BrokerMerge extends QueueDelivery.Merge {
                 first.skip(next);
             } else {
                 // Another queue has a message, and the earliest queue has yet to read its own. A pause ends by itself,
-                // and needs no timer.
+                // and needs no timer. At a broker that has failed, the timer would give up the paused queue, and later
+                // messages would overtake it (BrokerMergeTest#aPausedQueueIsNotGivenUp).
                 setWaiting(second != null && !isPaused);
                 if (second != null && first != null && (first.lacksRoute() || second.queue.lacksRoute())) {
                     checkUnrouted();
@@ -307,6 +313,8 @@ final class BrokerMerge extends QueueDelivery.Merge {
         // (BrokerMergeTest#aRecentMessageOfTheAbsenceBelongsToABacklog).
         isLive = context.loop.scheduler.nowMillis() - nextStoredAtMillis < BACKLOG_MILLIS
                 && !source.subscription.askIfOfAbsence(next, broker);
+        // The other brokers may have given up this backlog. It moves again, so they wait for it again
+        // (BrokerMergeTest#waitsAgainForABrokerWhoseBacklogWasGivenUpAndHasMovedSince).
         isStuck = false;
         awaitsBacklog = awaitedCut == null && findBacklogElsewhere(session);
         return awaitedCut != null || awaitsBacklog;
@@ -333,11 +341,14 @@ final class BrokerMerge extends QueueDelivery.Merge {
     boolean mayHaveOlder(long storedAtMillis, boolean isOtherLive) {
         return nextStoredAtMillis < storedAtMillis
                 && !(isLive && isOtherLive)
+                // A backlog that was given up holds up no other broker
+                // (BrokerMergeTest#givesUpABacklogThatMakesNoProgress).
                 && !isStuck
                 && !waitsAtCut()
                 && mayHaveMessages()
-                // A queue that only lacks its route has a position too, but no known message. The earliest queue is the
-                // likeliest to expect messages.
+                // A queue that only lacks its route has a position too, but no known message
+                // (BrokerMergeTest#waitsForNoBrokerAtWhichAQueueOnlyLacksItsRoute). The earliest queue is the likeliest
+                // to expect messages.
                 && ((earliest != null && earliest.expectsMessages())
                         || queues.stream().anyMatch(QueueDelivery::expectsMessages));
     }
@@ -374,7 +385,11 @@ final class BrokerMerge extends QueueDelivery.Merge {
         return null;
     }
 
-    /** A merge of the session has had its turn. Nothing else would wake a merge that waits for other brokers. */
+    /**
+     * A merge of the session has had its turn. Nothing but its timer would wake a merge that waits for the backlog of
+     * another broker, or at a cut. See {@code BrokerMergeTest#mergesTheBacklogsOfTwoBrokersByTime}.
+     * See {@code BrokerMergeTest#aMessageBeforeACutDoesNotWaitForAnOlderOneBehindIt}.
+     */
     void continueAfterOthers(boolean hasAnyDelivered) {
         // A long backlog at the other broker is no reason to give up, as long as it moves
         // (BrokerMergeTest#keepsWaitingForABacklogThatMakesProgress).
@@ -396,12 +411,15 @@ final class BrokerMerge extends QueueDelivery.Merge {
      * See {@code BrokerMergeTest#asksTheBrokerForAQueueWithoutItsRouteOnceAndThenContinues}.
      */
     private void checkUnrouted() {
+        // Each turn comes here while the message waits, and would ask the broker again
+        // (BrokerMergeTest#checksTheRestOfManyQueuesWithoutARouteBeforeItAsksOneAgain).
         if (isChecking) {
             return;
         }
         List<QueueDelivery> due = unchecked();
         // The goal moves on only when all queues have reached the last one. With more queues than one check takes, the
-        // first of them would otherwise be asked again and again.
+        // first of them would otherwise be asked again and again
+        // (BrokerMergeTest#checksTheRestOfManyQueuesWithoutARouteBeforeItAsksOneAgain).
         if (due.isEmpty()) {
             for (QueueDelivery queue : queues) {
                 queue.readIfEarly();
@@ -436,6 +454,8 @@ final class BrokerMerge extends QueueDelivery.Merge {
                 },
                 fault -> {
                     LOG.debug("broker={} queues without a route cannot be checked: {}", broker, fault.toString());
+                    // The next turn asks again. Without the pause, a broker that refuses at once would be asked in a
+                    // loop (BrokerMergeTest#repeatsAFailedCheckAfterAPause).
                     Future<?> unused = context.schedule(context.loop.settings.retryMax(), this::endCheck);
                 });
     }
@@ -445,7 +465,11 @@ final class BrokerMerge extends QueueDelivery.Merge {
         ready();
     }
 
-    /** Whether all queues have passed the messages before a log position. */
+    /**
+     * Whether all queues have passed the messages before a log position. A queue may have got a message whose
+     * notification still waits for the event loop, so the reported changes are applied first.
+     * See {@code BrokerMergeTest#hasNotReachedAMessageWhoseNotificationStillWaits}.
+     */
     boolean hasReached(long position) {
         context.loop.applyChanges();
         for (var first = update(false).first();
@@ -454,7 +478,8 @@ final class BrokerMerge extends QueueDelivery.Merge {
             if (first.queue.seekNextPosition() < position) {
                 return false;
             }
-            // The queue has moved on since the heap got its position.
+            // The queue has moved on since the heap got its position
+            // (BrokerMergeTest#hasReachedAPositionAsSoonAsTheQueueWithoutItsRouteIsChecked).
             changed(first.queue);
         }
         return earliest == null || earliest.seekNextPosition() >= position;
@@ -478,7 +503,8 @@ final class BrokerMerge extends QueueDelivery.Merge {
             QueueDelivery queue = entry.queue;
             if (queue != earliest) {
                 // Before the position is read: a message that arrived between the two calls would otherwise be neither
-                // in the position nor reported.
+                // in the position nor reported
+                // (BrokerMergeTest#aMessageThatArrivesJustAfterTheLookAtItsQueueIsNotOvertaken).
                 queue.subscription.reportNextChange();
                 heap.update(entry, seekPosition(queue, atMostOnce));
                 if (queue.mustFetchPosition()) {
@@ -493,12 +519,19 @@ final class BrokerMerge extends QueueDelivery.Merge {
         return seekPosition(queue, isWindowFull);
     }
 
-    /** Messages of QoS 0 overtake messages that wait for the window, but not other messages of QoS 0. */
+    /**
+     * Messages of QoS 0 overtake messages that wait for the window, but not other messages of QoS 0.
+     * See {@code BrokerMergeTest#qos0DoesNotOvertakeQos0BehindAMessageThatWaitsForTheWindow}.
+     */
     private static long seekPosition(QueueDelivery queue, boolean atMostOnce) {
         return atMostOnce && queue.needsWindow() ? queue.seekNextPositionAtMostOnce() : queue.seekNextPosition();
     }
 
-    /** Whether room in the window would let a queue send or fetch. Then an acknowledgement must wake the merge. */
+    /**
+     * Whether room in the window would let a queue send or fetch. Then an acknowledgement must wake the merge. The
+     * waiting queue need not be the earliest: a queue with QoS 0 may have overtaken it.
+     * See {@code BrokerMergeTest#anAcknowledgementWakesAQueueThatQos0HasOvertaken}.
+     */
     private boolean isAnyBlocked() {
         return isWindowFull
                 && ((earliest != null && earliest.needsWindow())
@@ -513,7 +546,9 @@ final class BrokerMerge extends QueueDelivery.Merge {
         }
         // The order is known only when each of these queues has shown its next message. A few fetch at a time, so that
         // a session with many filters neither asks them in turn nor floods the broker
-        // (BrokerMergeTest#fetchesForSeveralQueuesAtATimeButNotForAll).
+        // (BrokerMergeTest#fetchesForSeveralQueuesAtATimeButNotForAll). With a full window, a queue would leave the
+        // list without a fetch, and later fetch only in its turn
+        // (BrokerMergeTest#queuesThatFellBehindAtAFullWindowFetchTogetherWhenItHasRoom).
         while (!toFetch.isEmpty() && !isWindowFull && readingCount() < MAX_FETCHES) {
             QueueDelivery queue = toFetch.iterator().next();
             toFetch.remove(queue);

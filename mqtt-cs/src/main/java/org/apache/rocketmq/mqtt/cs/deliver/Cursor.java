@@ -185,7 +185,8 @@ final class Cursor {
     long backlog() {
         locateIfNew();
         MessageWindow window = queue.window();
-        // An offset from before the broker lost messages says nothing about the present window.
+        // An offset from before the broker lost messages says nothing about the present window
+        // (QueueDeliveryTest#countsNoBacklogFromAnOffsetOfAnEarlierGeneration).
         long entries = hasOffset && generation == window.generation() ? Math.max(0, window.end() - offset) : 0;
         long known = Math.min(entries, window.size());
         long messages = 0;
@@ -226,7 +227,8 @@ final class Cursor {
         if (next != null && !isEarly) {
             return next.commitLogOffset();
         }
-        // The next message is still at the broker. It may be anywhere behind the last one.
+        // The next message is still at the broker. It may be anywhere behind the last one
+        // (BrokerMergeTest#aQueueWhoseNextPositionIsKnownFetchesOnlyInItsTurn).
         if (state != State.LOCATED || behind) {
             return Math.max(lowestPosition(), seenNext);
         }
@@ -268,6 +270,7 @@ final class Cursor {
     /**
      * Like {@link #seekNextPosition}, if only messages of QoS 0 from a log position on count. If the queue has had
      * none, only an unread entry can have such a message, and the backlog of QoS 1 and 2 holds up no other queue.
+     * See {@code BrokerMergeTest#aMessageOfQos0WakesAMergeThatWaitsForTheWindow}.
      */
     long seekNextPositionAtMostOnce(long position) {
         long unread = queue.unreadFrom();
@@ -300,7 +303,8 @@ final class Cursor {
             StoredMessage entry = entryIn(window);
             if (entry == null) {
                 // The cursor is behind the window or at its end. Only at the end may it send early messages: they would
-                // overtake the entries that it has yet to fetch.
+                // overtake the entries that it has yet to fetch
+                // (QueueDeliveryTest#anEarlyMessageDoesNotOvertakeEntriesThatMustBeFetched).
                 if (!behind && window.size() > 0) {
                     listener.onEndOfWindow(queue, offset);
                 }
@@ -379,7 +383,7 @@ final class Cursor {
     void advance(StoredMessage message) {
         lastMessageSize = message.message().weight();
         // Unread entries may be before an early message, so the position must stay. The cursor skips the message when
-        // it meets its entry.
+        // it meets its entry (QueueDeliveryTest#anEarlyMessageDoesNotMoveThePositionPastAnUnreadOne).
         if (isEarly) {
             sentAhead.add(message.commitLogOffset());
         } else {
@@ -547,7 +551,10 @@ final class Cursor {
         return skipping;
     }
 
-    /** Only whole entries can be skipped. */
+    /**
+     * Only whole entries can be skipped. The store would count the passed messages of this entry a second time.
+     * See {@code QueueDeliveryTest#fetchesTheRestOfAnEntryThatItHasBegunToOmit}.
+     */
     boolean canSkip() {
         return !isInEntry;
     }
@@ -572,7 +579,10 @@ final class Cursor {
         request(() -> queue.skip(offset, queue.window().first(), unwanted), move, State.LOCATED);
     }
 
-    /** Fails a read that has made no progress, so that it is repeated after a pause. */
+    /**
+     * Fails a read that has made no progress, so that it is repeated after a pause.
+     * See {@code QueueDeliveryTest#aFetchThatMakesNoProgressIsRepeatedOnlyAfterAPause}.
+     */
     static Slice checked(Slice found, long first) {
         if (found.next() <= first) {
             throw new IllegalStateException("nothing at or behind offset " + first);

@@ -26,7 +26,10 @@ record ExpiryCheck(DeliveryContext context) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ExpiryCheck.class);
 
-    /** Learns where a new subscription starts, in case it gets no message before the client leaves. */
+    /**
+     * Learns where a new subscription starts, in case it gets no message before the client leaves.
+     * See {@code ExpiredWhileAwayTest#countsForASessionThatNeverGotAMessage}.
+     */
     void begin(QueueSubscription subscription) {
         if (isNeededFor(subscription)) {
             brokers().forEach(broker -> learnEnd(subscription, broker));
@@ -47,10 +50,13 @@ record ExpiryCheck(DeliveryContext context) {
             }
             ask(subscription, broker, queue -> queue.expiredFrom(broker, offset), expired -> {
                 if (expired > 0) {
-                    // They are counted once, also if another connection takes the session over.
+                    // They are counted once, also if another connection takes the session over
+                    // (ExpiredWhileAwayTest#countsOnceIfTheSessionIsTakenOver).
                     long reached = Math.max(
                             offset + expired, subscription.reachedOffsets().getOrDefault(broker, 0L));
                     context.writer.add(new SessionChange.ReachedOffset(subscription.queue, broker, reached));
+                    // The client has got the messages that were sent ahead of the offset, so they are no loss
+                    // (QueueDeliveryTest#aDeletedMessageThatWasSentAheadIsNotReportedAsExpired).
                     int sent = state.sentAhead(subscription.queue)
                             .getOrDefault(broker, List.of())
                             .size();
@@ -75,7 +81,10 @@ record ExpiryCheck(DeliveryContext context) {
         return context.writer.isStored() && context.loop.sessions.storesSentAhead();
     }
 
-    /** A subscription with QoS 0 gets no messages from the time when its client was away. */
+    /**
+     * A subscription with QoS 0 gets no messages from the time when its client was away.
+     * See {@code ExpiredWhileAwayTest#reportsNothingForASubscriptionWithQos0}.
+     */
     private boolean isNeededFor(QueueSubscription subscription) {
         return subscription.watch != null && storesOffsets() && subscription.granted != Qos.AT_MOST_ONCE;
     }

@@ -71,6 +71,8 @@ public final class GradualResume {
         while (searches.size() < SEARCHES && !waiting.isEmpty()) {
             Waiting next = waiting.remove();
             QueueSubscription subscription = next.subscription;
+            // The subscription has ended before its turn. Nothing would close its watch
+            // (GradualResumeTest#aSubscriptionThatEndsBeforeItsTurnWatchesNoQueue).
             if (!subscription.isClosed()) {
                 context.loop.attach(subscription);
                 subscription.changed();

@@ -97,6 +97,8 @@ final class Inflight {
         // (QueueDeliveryTest#anInheritedIdTakesAPlaceUnlessTheWindowHasOnlyOne).
         int inherited = isReservedIdInherited && window > 1 ? 1 : 0;
         int room = window - deliveries.size() - givenBack.size() - inherited + overdue.size() + unsent;
+        // Retired ids leave the largest windows with more places than ids, and nextId would then search for ever
+        // (InflightTest#theLargestWindowHasNoRoomForARetiredId).
         return Math.max(0, retired == null ? room : Math.min(room, freePacketIds()));
     }
 
@@ -126,6 +128,11 @@ final class Inflight {
         return delivery;
     }
 
+    /**
+     * The client may still hold the id of a message that is not in flight here: a moved, given back, reserved or
+     * retired id. It would take a new message with that id for a repeat, or its late answer would acknowledge the new
+     * message. See {@code InflightTest#aNewMessageGetsNoIdThatTheClientMayStillHold_MQTT_2_3_1_4}.
+     */
     private int nextId() {
         do {
             lastId = lastId == LAST_PACKET_ID ? 1 : lastId + 1;
@@ -137,7 +144,10 @@ final class Inflight {
         return lastId;
     }
 
-    /** Keeps one packet id from {@link #add}. Returns false if the window cannot spare an id, or a place after a crash. */
+    /**
+     * Keeps one packet id from {@link #add}. Returns false if the window cannot spare an id, or a place after a crash.
+     * See {@code InflightTest#theSmallestAndTheLargestWindowReserveNoId}.
+     */
     boolean reserve() {
         if (reservedId == 0 && window > 1 && window < LAST_PACKET_ID && freePacketIds() > 0) {
             reservedId = nextId();
@@ -175,8 +185,10 @@ final class Inflight {
     }
 
     /**
-     * The next packet ids follow one that an earlier connection has chosen, so that it is not used again soon. MQTT-C keeps
-     * the PUBREC of a completed message in its buffer, and would ignore a new message with that id as a repeat.
+     * The next packet ids follow one that an earlier connection has chosen, so that it is not used again soon. MQTT-C
+     * keeps the PUBREC of a completed message in its buffer, and would ignore a new message with that id as a repeat.
+     * See {@code InflightTest#packetIdsGoOnBehindAnInheritedReservation}. An id that is before the last one changes
+     * nothing. See {@code InflightTest#packetIdsGoOnBehindTheHighestOneInFlight}.
      */
     private void continueBehind(int packetId) {
         if (lastId == 0 || Math.floorMod(packetId - lastId, LAST_PACKET_ID) < LAST_PACKET_ID / 2) {
@@ -272,7 +284,7 @@ final class Inflight {
         if (sent == null) {
             return false;
         }
-        // A repeated PUBREC is no progress of the client.
+        // A repeated PUBREC is no progress of the client (InflightTest#aRepeatedPubRecIsNoProgress).
         if (!sent.delivery.released()) {
             count(sent);
         }
@@ -301,7 +313,12 @@ final class Inflight {
         return get(delivery.packetId()) == delivery;
     }
 
-    /** @return false if the message is overdue already, or too many are */
+    /**
+     * Each overdue message makes room for another. Without a limit, a client that answers nothing would use up all
+     * packet ids. See {@code InflightTest#overdueMessagesMakeRoomForEightWindowsAtMost}.
+     *
+     * @return false if the message is overdue already, or too many are
+     */
     boolean markOverdue(Delivery delivery) {
         if (overdue.containsKey(delivery.packetId()) || overdue.size() >= maxOverdue) {
             return false;
@@ -357,7 +374,9 @@ final class Inflight {
         ids.overdue().stream().map(this::get).filter(Objects::nonNull).forEach(this::markOverdue);
         moved.putAll(ids.moved());
         givenBack = ids.givenBack().isEmpty() ? givenBack : new HashSet<>(ids.givenBack());
-        givenBack.removeIf(packetId -> get(packetId) != null); // their shared subscriptions have brought them along
+        // The shared subscriptions have brought some of these messages along. They are in flight, and would count twice
+        // (InflightTest#eachMessageOfAGroupTakesOnePlaceAfterAMove).
+        givenBack.removeIf(packetId -> get(packetId) != null);
         lastId = ids.last();
     }
 

@@ -73,7 +73,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     enum Result {
         SENT,
         SKIPPED,
-        /** The rules deny the message. It counts as work, because a whole fleet may pass it. */
+        /**
+         * The rules deny the message. It counts as work, because a whole fleet may pass it.
+         * See {@code BrokerMergeTest#withheldMessagesCountAsWorkOfTheTurn}.
+         */
         WITHHELD,
         /**
          * The message waits for its retry delay, for the messages that are {@link RecordedAhead}, for the end of its
@@ -157,6 +160,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     /**
      * The client has got the message at a log position in another way: for an overlapping filter, as an offer, or on an
      * earlier connection. The cursor will skip it. A position that the cursor has passed needs no note.
+     * See {@code QueueDeliveryTest#notesNoMessageAsSentAheadThatItHasPassed}.
      */
     void sentAlready(long position) {
         if (position >= sentUpTo()) {
@@ -164,7 +168,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
     }
 
-    /** See {@link Cursor#reachedOffset}. While a new cursor has passed nothing, the offset of the last cursor holds. */
+    /**
+     * See {@link Cursor#reachedOffset}. While a new cursor has passed nothing, the offset of the last cursor holds.
+     * See {@code QueueDeliveryTest#keepsTheOffsetOfTheLastCursorUntilTheNextHasPassedAnEntry}.
+     */
     long reachedOffset() {
         return cursor == null || cursor.reachedOffset() < 0 ? reachedOffset : cursor.reachedOffset();
     }
@@ -186,7 +193,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             cursor = new Cursor(context, queue, Math.max(subscription.from.at(broker), sentUpTo), sentAhead, this);
         }
         cursor.use(queue);
-        // The retry queue. The client may have acknowledged a message while its copy was on the way here.
+        // The retry queue. The client may have acknowledged a message while its copy was on the way here. The copy is
+        // passed at once, also if the session cannot send now
+        // (QueueDeliveryTest#passesTheCopyOfAnAcknowledgedMessageAsSoonAsItArrives).
         if (!subscription.isOrdered) {
             copies().add(queue.window());
             skipUnwantedCopies();
@@ -280,9 +289,11 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     /**
-     * See {@link Cursor#seekNextPosition}. Other queues must not send a message behind this position. Without its
-     * route, the queue may have messages that no gateway announces, so the position then ends where the broker was last
-     * asked. Also ends the state of {@link #giveUpWaiting} if the queue has recovered.
+     * See {@link Cursor#seekNextPosition}. Other queues must not send a message behind this position. Also ends the
+     * state of {@link #giveUpWaiting} if the queue has recovered.
+     *
+     * <p>Without its route, the queue may have messages that no gateway announces, so the position then ends where the
+     * broker was last asked. See {@code BrokerMergeTest#aQueueThatHasHadMessagesIsCheckedTooWhileItLacksItsRoute}.
      */
     long seekNextPosition() {
         long position = Math.min(
@@ -301,6 +312,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
      * Whether the queue is known to have further messages, or is being asked for them. Other brokers wait for these, so
      * a queue that is paused or given up does not count.
      * See {@code BrokerMergeTest#waitsForNoBacklogOfAPausedSubscription}.
+     * See {@code BrokerMergeTest#waitsForNoBacklogOfAQueueThatWasGivenUp}.
      */
     boolean expectsMessages() {
         return !isUnreadable
@@ -349,7 +361,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     boolean giveUpWaiting() {
         // A queue that has yet to fetch, or is skipping a backlog, may only wait behind the unreadable queue. If it
         // were given up too, the readable queues would overtake each other
-        // (OrderAcrossQueuesTest#keepsTheOrderOfTheOtherQueuesWhenItGivesUpOne).
+        // (OrderAcrossQueuesTest#keepsTheOrderOfTheOtherQueuesWhenItGivesUpOne). A skip can take many requests, and
+        // ends by itself when one fails (QueueDeliveryTest#aQueueThatIsSkippingIsNotGivenUp).
         boolean awaitsItsTurn = seekNext() != null || (cursor != null && (cursor.needsFetch() || cursor.isSkipping()));
         boolean isStuck = !awaitsItsTurn && seekNextPosition() != Cursor.NONE;
         isUnreadable |= isStuck;
@@ -367,6 +380,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     /**
      * Like {@link #seekNextPosition}, for the messages of QoS 0 behind a message that {@linkplain #needsWindow waits}.
      * Messages of QoS 0 in other queues must not overtake them. A named queue sends nothing with QoS 0.
+     * See {@code QueueDeliveryTest#aMessageOfQos0InANamedQueueWaitsForTheWindowLikeAnyOther}.
      */
     long seekNextPositionAtMostOnce() {
         if (context.receiver.acknowledgesAll()) {
@@ -391,7 +405,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     /**
      * Whether the last {@link #seekNextPosition} was only a lower limit, and a fetch must tell the real position. A
-     * queue that was given up must fetch too: only a message ends that state.
+     * queue that knows the position fetches in its turn.
+     * See {@code BrokerMergeTest#aQueueWhoseNextPositionIsKnownFetchesOnlyInItsTurn}. A queue that was given up gets no
+     * turn, and must fetch too: only a message ends that state.
+     * See {@code BrokerMergeTest#aQueueThatWasGivenUpFetchesAgainAlthoughItsNextPositionIsKnown}.
      */
     boolean mustFetchPosition() {
         return cursor != null && cursor.needsFetch() && (isUnreadable || !cursor.hasSeenNext());
@@ -425,6 +442,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (limit != Omission.TOO_OLD) {
             return trimmer == null ? null : trimmer.displaced(filter);
         }
+        // The store skips by time alone. With a shorter age than the longest, it would skip messages that their own
+        // rule keeps (BacklogLimitsTest#aSkipUsesTheLongestAgeOfTheTopicsInTheQueue).
         return context.loop.limits.maxAge().ofAll(filter).stream()
                 .map(FilterLimits.Rule::limit)
                 .max(Long::compare)
@@ -488,12 +507,15 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
         Qos qos = qosOf(next, others);
         Omission omission = subscription.decideOmission(next, qos, broker);
-        // The trimmer has looked at the backlog up to some message. Behind that, it has nothing to say.
+        // The trimmer has looked at the backlog up to some message. Behind that, it has nothing to say, and would only
+        // keep its memory (BacklogTrimmerTest#freesTheTopicsOfAllScansAtTheFirstMessageBehindThem).
         if (trimmer != null && trimmer.endsBefore(next)) {
             closeTrimmer();
         }
         // A limit keeps only the newest messages of this topic. Whether this message is among them depends on the later
-        // ones, so it waits while the trimmer reads those (BacklogLimitsTest#eachRuleCountsItsOwnTopicsOfAQueue).
+        // ones, so it waits while the trimmer reads those (BacklogLimitsTest#eachRuleCountsItsOwnTopicsOfAQueue). The
+        // limit does not apply to the retry queue, whose copies have no order
+        // (BacklogTrimmerTest#copiesInTheRetryQueueDoNotDisplaceEachOther).
         if (omission == null
                 && subscription.isOrdered
                 && context.loop.limits.keepsNewest(next.message().topic())) {
@@ -518,7 +540,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             if (copies().isDelayed()) {
                 return Result.DELAYED;
             }
-            // The client has acknowledged the original while this copy waited.
+            // The client has acknowledged the original. skipUnwantedCopies finds only the copies that were in the
+            // window of the queue, and this copy may come from a fetch
+            // (QueueDeliveryTest#skipsTheCopyOfAnAcknowledgedMessageThatItHasFetched).
             if (copies().take(next)) {
                 context.meters.acknowledgedCopies.increment();
                 skip(next);
@@ -544,7 +568,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             return Result.DELAYED;
         }
         // An early message may have overtaken unread entries, so it does not show that the broker lacks the message for
-        // which an id is reserved.
+        // which an id is reserved (QueueDeliveryTest#anEarlyMessageDoesNotReleaseTheInheritedIdOfAnUnreadOne).
         if (source.isEarly()) {
             context.meters.early.increment();
         } else if (window.reserved != null && window.reserved.isInherited()) {
@@ -552,6 +576,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
         source.advance(next);
         merge.sent(next.commitLogOffset());
+        // Only omissions in a row make a skip worth its request
+        // (QueueDeliveryTest#asksTheStoreToSkipOnlyAfterManyOmissionsInARow).
         skipper = null;
         subscription.deliveredLive(next.message());
         for (QueueDelivery overlap : others) {
@@ -574,7 +600,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     /**
      * Whether a service has named this queue for a topic that its filter does not match, and the queues of the matching
      * filters have the message anyway. They do not if the gateways have not routed it.
-     * See {@code QueueDeliveryTest#aNamedQueueDeliversAMessageThatWasNotRoutedToTheFiltersThatMatch}.
+     * See {@code QueueDeliveryTest#aNamedQueueDeliversAMessageThatWasNotRoutedToTheFiltersThatMatch}. A point-to-point
+     * message may be private, and is then in no queue of a filter either.
+     * See {@code QueueDeliveryTest#aNamedQueueDeliversAPointToPointMessageThatAFilterMatches}.
      */
     private boolean isOnlyNamed(StoredMessage stored) {
         TopicName topic = stored.message().topic();
@@ -588,6 +616,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
      * Lets the trimmer read the messages behind this one. Only a message that has waited can be displaced, so a
      * subscriber that keeps up loses none. See {@code BacklogLimitsTest#aClientThatKeepsUpGetsAllAndASlowOneTheLatest}.
      * The trimmer looks only when the message could be sent, because newer messages can come while the window is full.
+     * See {@code BacklogTrimmerTest#scansOnlyWhenTheWindowHasRoom}.
      */
     private void lookAhead(Cursor source, StoredMessage next, Qos qos) {
         boolean hasWaited = subscription.askIfOfAbsence(next, broker)
@@ -601,7 +630,12 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
     }
 
-    /** Whether the receiver would get a later message of the queue, unless a still later one displaces it. */
+    /**
+     * Whether the receiver would get a later message of the queue, unless a still later one displaces it. A message
+     * that is omitted or dropped must not displace an older one, or the receiver would get neither.
+     * See {@code BacklogLimitsTest#aMessageThatTheClientDoesNotGetDisplacesNone}.
+     * See {@code BacklogTrimmerTest#aMessageThatTheOutletDropsDisplacesNone}.
+     */
     private boolean isWanted(StoredMessage later) {
         Qos qos = qosOf(later, overlapping(later));
         return subscription.decideOmission(later, qos, broker) == null
@@ -631,7 +665,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     /**
      * The first overlapping queue that has yet to read a message; null if there is none. A paused queue is left out,
-     * because it does not read. So is a queue that has passed the message.
+     * because the message would wait for the whole pause.
+     * See {@code QueueDeliveryTest#formerFormatsDoNotWaitForAnOverlappingQueueThatIsPaused}. So is a queue that has
+     * passed the message or does not expect it: the merge would turn from one queue to the other for ever.
+     * See {@code QueueDeliveryTest#formerFormatsDoNotWaitForAnOverlappingQueueThatExpectsNoMessage}.
      */
     private static @Nullable QueueDelivery firstWithout(StoredMessage next, List<QueueDelivery> others) {
         for (QueueDelivery overlap : others) {
@@ -699,7 +736,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
     }
 
-    /** A redelivered dead letter has attempts too, but is not in the retry queue. */
+    /**
+     * A redelivered dead letter has attempts too, but is not in the retry queue. A retry delay would hold up all
+     * ordered messages behind it. See {@code QueueDeliveryTest#aDeadLetterThatIsDeliveredAgainHasNoRetryDelay}.
+     */
     private boolean isRetry(StoredMessage stored) {
         return stored.attempts() > 0 && !subscription.isOrdered;
     }
@@ -737,7 +777,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
         source.advance(message);
         // After many such messages in a row, the store jumps over the rest without reading them. It must not while the
-        // session looks for the message with the reserved id: the client needs a PUBREL if that message is omitted.
+        // session looks for the message with the reserved id: the client needs a PUBREL if that message is omitted
+        // (QueueDeliveryTest#readsAWholeBacklogOfOmittedMessagesToFindTheOneWithTheInheritedId).
         if (subscription.isOrdered
                 && BacklogSkipper.covers(why)
                 && (window.reserved == null || !window.reserved.searches(queue(), broker))) {
@@ -749,6 +790,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         // (QueueDeliveryTest#storesThePositionBehindSkippedMessagesOnlyWhenTheQosChanges).
         if (why != Omission.STORED_WHILE_AWAY && why != Omission.AWAY_AT_QOS_0) {
             onMoved();
+            // A subscription that ends stores no position. If its end is lost, the next connection finds the message
+            // again, and must still know its id. So the PUBREL waits for the end
+            // (QueueDeliveryTest#aSubscriptionThatEndsReleasesAnInheritedIdOnlyWhenItsEndIsStored).
             if (window.reserved != null && !subscription.isEnding) {
                 window.reserved.omitted(message.message(), sourceOf(message));
             }

@@ -71,8 +71,9 @@ public final class QueueSubscription extends SubscriptionTerms {
 
     /** Sets the QoS and the options for the following messages. The position in the queue stays. */
     public void grant(Subscription subscription) {
-        // A SUBSCRIBE that changes nothing would let each merge compute the positions of all its queues again. The
-        // first call has no filter yet, and must add it.
+        // A SUBSCRIBE that changes nothing would let each merge compute the positions of all its queues again
+        // (BrokerMergeTest#aSubscribeThatChangesNothingLetsTheMergeLookAtNoOtherQueue). The first call has no filter
+        // yet, and must add it.
         if (filter != null && granted == subscription.qos() && options.get(0).equals(subscription.options())) {
             return;
         }

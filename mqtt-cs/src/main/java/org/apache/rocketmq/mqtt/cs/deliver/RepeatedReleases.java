@@ -81,6 +81,11 @@ final class RepeatedReleases {
     /** A PUBREL after which nothing else is sent for some time. */
     record Alone(int packetId, Duration time) {}
 
+    /**
+     * Null unless a connection was reset at the suspect.
+     * See {@code RepeatedReleasesTest#aClientThatClosesWithUnreadBytesGetsThePubRelAlone}. The time grows with each
+     * reset, for a client that closes late. See {@code RepeatedReleasesTest#aClientThatClosesLateIsNotLockedOut}.
+     */
     @Nullable
     Alone sentAlone() {
         return suspect == 0 || earlierResets == 0
@@ -109,6 +114,9 @@ final class RepeatedReleases {
     boolean inputEnded(boolean isBroken, Duration keepAlive) {
         int packetId = firstUnanswered();
         Long at = sentAtNanos.get(packetId);
+        // After its keep-alive, a client also closes because the link is dead, and may never have got the PUBREL. It
+        // would then hold the message for ever if the PUBREL were given up
+        // (RepeatedReleasesTest#aTimeOutOrABrokenLinkNeverCounts_MQTT_4_4_0_1).
         if (endedAt == 0 && at != null && (keepAlive.isZero() || now() - at < keepAlive.toNanos())) {
             endedAt = packetId;
             isReset = isBroken;
@@ -120,7 +128,10 @@ final class RepeatedReleases {
         return context.loop.executor.ticker().nanoTime();
     }
 
-    /** A client that has acknowledged a later message only ignores the PUBREL. Returns 0 if there is none. */
+    /**
+     * A client that has acknowledged a later message only ignores the PUBREL. Returns 0 if there is none.
+     * See {@code RepeatedReleasesTest#aClientThatIgnoresAPubRelGetsItsMessages}.
+     */
     private int firstUnanswered() {
         for (int packetId : sentAtNanos.keySet()) {
             Delivery delivery = inflight.get(packetId);
@@ -138,6 +149,9 @@ final class RepeatedReleases {
             return suspect == 0 ? List.of() : List.of(FIELD.removal());
         }
         boolean isSame = packetId == suspect;
+        // Only orderly closes in a row count, so a reset begins the count again
+        // (RepeatedReleasesTest#aTimeOutOrABrokenLinkNeverCounts_MQTT_4_4_0_1). So does another PUBREL
+        // (RepeatedReleasesTest#closesAtDifferentPubRelsDoNotAddUp).
         long closes = isReset ? 0 : 1 + (isSame ? earlierCloses : 0);
         if (closes < MOST_CLOSES) {
             return List.of(

@@ -71,6 +71,7 @@ final class RetriedCopies {
 
     /**
      * Starts the delay of the copy whose turn it is, unless that delay has begun.
+     * See {@code AckTimeoutsTest#deliversFromTheRetryQueueAtOnceAfterAReconnect}.
      *
      * @param isOld whether the copy is from before the client connected again: then it has no delay of its own
      */

@@ -101,7 +101,8 @@ final class RetryQueue {
                         store(wait, stored);
                     } else if (wait.isRepeatDue()) {
                         // The message is allowed only because it is addressed to this client. Its copy in the retry
-                        // queue would not show that, and be denied. So it is repeated with its packet id.
+                        // queue would not show that, and be denied. So it is repeated with its packet id
+                        // (QueueDeliveryTest#aSkippedMessageToTheClientAloneIsRepeatedWithItsPacketId).
                         sendAgain(wait, stored);
                     }
                 },
@@ -248,7 +249,8 @@ final class RetryQueue {
             change(fingerprint, its -> its.stored++);
         }
         if (!inflight.move(delivery, fingerprint)) {
-            // The client has acknowledged the message while its copy was being stored.
+            // The client has acknowledged the message while its copy was being stored. The copy would bring it again
+            // (AckTimeoutsTest#skipsTheCopyOfAMessageThatWasAcknowledgedWhileTheCopyWasStored).
             acknowledgedLate(fingerprint);
             return;
         }
@@ -269,7 +271,8 @@ final class RetryQueue {
     private void acknowledgedLate(Fingerprint fingerprint) {
         lateAckNanos = context.loop.executor.ticker().nanoTime();
         Copies its = copies.get(fingerprint);
-        // If the copy has been delivered already, a note would hide the copy of a later equal message.
+        // If the copy has been delivered already, a note would hide the copy of a later equal message
+        // (AckTimeoutsTest#aLateAcknowledgementAfterTheCopyHidesNoLaterCopy).
         if (its != null && its.stored > its.acknowledged) {
             its.acknowledged++;
             lateAckListeners.forEach(Runnable::run);
@@ -335,7 +338,10 @@ final class RetryQueue {
         earlier.forEach((copy, count) -> change(Fingerprint.parse(copy), its -> its.inherited += count.intValue()));
     }
 
-    /** How long all copies wait because the client works through their originals after a pause. */
+    /**
+     * How long all copies wait because the client works through their originals after a pause.
+     * See {@code AckTimeoutsTest#aCopyWaitsWhileTheClientAcknowledgesOtherMovedMessages}.
+     */
     Duration catchUpDelay() {
         if (lateAckNanos == null || !inflight.hasMoved()) {
             return Duration.ZERO;

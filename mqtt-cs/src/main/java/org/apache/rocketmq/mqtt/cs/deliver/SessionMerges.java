@@ -57,12 +57,15 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
 
     void add(QueueSubscription subscription) {
         subscriptions.add(subscription);
+        // The subscription may have a backlog at a broker that has no merge yet
+        // (BrokerMergeTest#looksAgainForBacklogsAtOtherBrokersWhenASubscriptionIsAdded).
         knowsAllBacklogs = false;
         for (BrokerMerge merge : merges) {
             subscription.at(merge.broker);
         }
         // The first message of a broker opens a delivery for each subscription. For 100,000 of them, that would block
-        // the event loop, so a large session opens them as they are added.
+        // the event loop, so a large session opens them as they are added
+        // (BrokerMergeTest#aLargeSessionOpensTheDeliveriesOfASubscriptionWhenItIsAdded).
         if (subscriptions.size() > Slices.SIZE) {
             context.loop.queues.recentPoint().marks().keySet().forEach(subscription::at);
         }
@@ -305,6 +308,7 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
 
     @Override
     public boolean haveReachedElsewhere(String broker, StartPoint cut) {
+        // A broker that has failed would never reach the cut (OrderAcrossBrokersTest#stopsWaitingForABrokerThatFails).
         return cut.marks().entrySet().stream()
                 .allMatch(end -> end.getKey().equals(broker)
                         || context.loop.queues.hasFailed(end.getKey())

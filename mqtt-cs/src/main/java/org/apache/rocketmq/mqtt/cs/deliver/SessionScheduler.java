@@ -66,7 +66,10 @@ final class SessionScheduler implements Runnable {
         }
     }
 
-    /** Tells the subscribers of a queue of new messages. It is a broadcast if one run cannot serve all. */
+    /**
+     * Tells the subscribers of a queue of new messages. It is a broadcast if one run cannot serve all.
+     * See {@code BroadcastTest#commandDoesNotWaitForTheReceiversOfABroadcast}.
+     */
     <T> void wake(List<T> subscribers, Consumer<T> tell) {
         isBroadcast = subscribers.size() > MESSAGES_PER_RUN / 2;
         try {

@@ -202,7 +202,7 @@ final class SourceScheduler implements SessionScheduler.Session {
 
     /**
      * Puts a source into the queue of the ready ones. A source that waits for the window moves there too, because its
-     * new messages may have QoS 0.
+     * new messages may have QoS 0. See {@code BrokerMergeTest#aMessageOfQos0WakesAMergeThatWaitsForTheWindow}.
      *
      * @return false if the source is ready already
      */

@@ -179,7 +179,8 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
     /** Messages that are certainly omitted, unless another subscription delivers them from its queue. */
     Unwanted unwanted(String broker) {
         long now = context.omissions.takesExpired() ? 0 : context.loop.host.millis();
-        // A named queue keeps the messages of QoS 0 from its absence, so the store may skip only expired ones.
+        // A named queue keeps the messages of QoS 0 from its absence, so the store may skip only expired ones
+        // (QueueDeliveryTest#theStoreMaySkipNothingOfTheAbsenceOfANamedQueue).
         if (absence == null || context.receiver.acknowledgesAll()) {
             return new Unwanted(0, 0, granted, now, Expiry.GRACE_MILLIS);
         }
@@ -267,7 +268,8 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
      */
     boolean maySkip(Message message) {
         // The first pause is that of awaitConfirmation. A query adds a second when a live message has overtaken its
-        // read, so that it need not read again and again.
+        // read, so that it need not read again and again
+        // (QueueDeliveryTest#aNewSubscriptionKeepsAMessageWithRetainWhileItsQueryHasPausedIt).
         boolean isBeforePrefetch = awaitsPrefetch && pauses == 1;
         return awaitsConfirmation && (isBeforePrefetch || !message.retain());
     }

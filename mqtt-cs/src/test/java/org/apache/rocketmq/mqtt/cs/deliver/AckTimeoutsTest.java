@@ -349,4 +349,54 @@ final class AckTimeoutsTest {
 
         assertThat(next.payloads()).containsExactly("m");
     }
+
+    @Test
+    void aLateAcknowledgementAfterTheCopyHidesNoLaterCopy() {
+        TestClient client = subscriber(1);
+        gateway.store("a", "on", 1);
+        skip(client, 2);
+        intervals(client, 3);
+        assertThat(packets(client)).containsExactly("PUBLISH q1 id=3 a on");
+        client.send(pubAck(3));
+        gateway.store("a", "on", 1);
+        skip(client, 5);
+        fakes.retryCopies.shut();
+        intervals(client, 2);
+
+        client.send(pubAck(1));
+        fakes.retryCopies.open();
+        intervals(client, 3);
+
+        assertThat(packets(client)).startsWith("PUBLISH q1 id=6 a on");
+    }
+
+    @Test
+    void skipsTheCopyOfAMessageThatWasAcknowledgedWhileTheCopyWasStored() {
+        TestClient client = subscriber(1);
+        gateway.store("a", "m", 1);
+        skip(client, 2);
+        fakes.retryCopies.shut();
+        intervals(client, 2);
+
+        client.send(pubAck(1));
+        fakes.retryCopies.open();
+        intervals(client, 3);
+
+        assertThat(packets(client)).isEmpty();
+        assertThat(gateway.count("mqtt_set_aside_not_wanted")).isOne();
+    }
+
+    @Test
+    void aCopyWaitsWhileTheClientAcknowledgesOtherMovedMessages() {
+        TestClient client = subscriber(1);
+        skipTwo(client);
+        gateway.pass(INTERVAL.minusSeconds(2));
+
+        client.send(pubAck(2));
+        gateway.pass(INTERVAL.minusSeconds(2));
+        assertThat(client.payloads()).isEmpty();
+
+        intervals(client, 1);
+        assertThat(client.payloads()).containsExactly("m1");
+    }
 }

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client {@code c} speaks MQTT 3.1.1. The window of a queue has only its last messages. */
@@ -85,6 +86,40 @@ final class BacklogLimitsTest {
 
         assertThat(connect().received())
                 .containsExactly(PRESENT, "PUBLISH q1 id=1 a/keep 0", "PUBLISH q1 id=2 a/free 0");
+    }
+
+    @Test
+    void aSkipUsesTheLongestAgeOfTheTopicsInTheQueue() {
+        start("a/keep:3d, a/#:1h", "", "");
+        subscribeAndLeave(1, "a/#");
+        store("a/x", 100);
+        store("a/keep", 1);
+        store("a/x", 100);
+        fakes.laterMillis = TWO_DAYS;
+
+        assertThat(connect().received()).containsExactly(PRESENT, "PUBLISH q1 id=1 a/keep 0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'a/x:2, a/#:1', ''", "a/#:2, a/rare"})
+    void aSkipPassesNoMessageOfAnotherRule(String maxMessages, String latestOnly) {
+        start("", maxMessages, latestOnly);
+        subscribeAndLeave(1, "a/#");
+        store("a/x", 100);
+        store("a/rare", 2);
+        store("a/x", 100);
+
+        assertThat(connect().payloads()).containsExactly("1", "98", "99");
+    }
+
+    @Test
+    void skipsToTheLatestMessageOfAQueueWithOneTopic() {
+        start("", "", "a");
+        subscribeAndLeave(1, "a");
+        store("a", MANY);
+
+        assertThat(connect().payloads()).containsExactly("1999");
+        assertThat(queue("a").fetches()).isLessThan(4);
     }
 
     @Test

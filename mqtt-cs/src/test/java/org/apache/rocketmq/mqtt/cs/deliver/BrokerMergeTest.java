@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -19,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -447,5 +449,284 @@ final class BrokerMergeTest {
         ax.storeAndRead("passes", 0);
 
         assertThat(session.received()).containsExactly("passes");
+    }
+
+    @Test
+    void aPausedQueueIsNotGivenUp() {
+        a.pause();
+        ax.store("first", 0);
+        bx.storeAndRead("second", 0);
+        session.brokers.failed.add("x");
+        session.pass(BrokerMerge.LONGEST_WAIT);
+
+        a.resume();
+        ax.read();
+
+        assertThat(session.received()).containsExactly("first", "second");
+    }
+
+    @Test
+    void waitsAgainForABrokerWhoseBacklogWasGivenUpAndHasMovedSince() {
+        readTheNewerOfTwoBacklogs();
+        session.pass(BrokerMerge.LONGEST_WAIT);
+        ay.read();
+        assertThat(session.received()).containsExactly("second", "first");
+
+        readTheNewerOfTwoBacklogs();
+        ay.read();
+
+        assertThat(session.received()).containsExactly("first", "second");
+    }
+
+    @Test
+    void checksTheRestOfManyQueuesWithoutARouteBeforeItAsksOneAgain() {
+        int queues = 130;
+        IntStream.range(0, queues).forEach(i -> session.subscribe("q" + i, 0).awaitRoute());
+        ax.storeAndRead("first", 0);
+        ax.storeAndRead("second", 0);
+        assertThat(session.brokers.checks).hasSize(128);
+
+        answerChecks();
+
+        assertThat(session.brokers.checks).hasSize(queues);
+    }
+
+    private void answerChecks() {
+        List.copyOf(session.brokers.checks).forEach(check -> check.complete(null));
+        session.run();
+    }
+
+    @Test
+    void repeatsAFailedCheckAfterAPause() {
+        b.awaitRoute();
+        ax.storeAndRead("first", 0);
+        ax.storeAndRead("second", 0);
+        session.brokers.checks.get(0).completeExceptionally(new IllegalStateException("no answer"));
+        session.run();
+        assertThat(session.brokers.checks).hasSize(1);
+
+        session.pass(session.delivery.context.loop.settings.retryMax());
+        answerChecks();
+
+        assertThat(session.received()).containsExactly("first", "second");
+    }
+
+    @Test
+    void aQueueThatHasHadMessagesIsCheckedTooWhileItLacksItsRoute() {
+        bx.storeAndRead("known", 0);
+        b.awaitRoute();
+        bx.storeUnannounced(ScriptedSession.message("b", "first", 0));
+        ax.storeAndRead("second", 0);
+
+        bx.read();
+        answerChecks();
+
+        assertThat(session.received()).containsExactly("known", "first", "second");
+    }
+
+    @Test
+    void hasNotReachedAMessageWhoseNotificationStillWaits() {
+        ax.storeAndRead("sent", 0);
+        assertThat(session.delivery.merges.haveReached("x", Cursor.NONE)).isTrue();
+
+        bx.store("unread", 0);
+
+        assertThat(session.delivery.merges.haveReached("x", Cursor.NONE)).isFalse();
+    }
+
+    @Test
+    void hasReachedAPositionAsSoonAsTheQueueWithoutItsRouteIsChecked() {
+        b.awaitRoute();
+        session.subscribe("c", 0).awaitRoute();
+        long position = ax.storeAndRead("sent", 0) + 1;
+        assertThat(session.delivery.merges.haveReached("x", position)).isFalse();
+
+        session.client.isWritable = false;
+        answerChecks();
+
+        assertThat(session.delivery.merges.haveReached("x", position)).isTrue();
+    }
+
+    @Test
+    void aMessageThatArrivesJustAfterTheLookAtItsQueueIsNotOvertaken() {
+        bx.storeAndRead("sent", 0);
+        ax.storeAndRead("sent", 0);
+        session.received();
+        bx.afterUnreadFrom = () -> {
+            bx.afterUnreadFrom = () -> {};
+            bx.store("first", 0);
+        };
+        bx.tell();
+
+        ax.storeAndRead("second", 0);
+        bx.read();
+
+        assertThat(session.received()).containsExactly("first", "second");
+    }
+
+    @Test
+    void anAcknowledgementWakesAQueueThatQos0HasOvertaken() {
+        fillTheWindow();
+        bx.storeAndRead("waits", 1);
+        ax.storeAndRead("passes", 0);
+
+        session.delivery.pubAck(1);
+
+        assertThat(session.received()).containsExactly("passes", "waits");
+    }
+
+    private void fillTheWindow() {
+        IntStream.range(0, ScriptedSession.WINDOW).forEach(i -> bx.storeAndRead("fills", 1));
+        session.received();
+    }
+
+    @Test
+    void queuesThatFellBehindAtAFullWindowFetchTogetherWhenItHasRoom() {
+        fillTheWindow();
+        for (ScriptedSession.Queue queue : List.of(ax, bx)) {
+            queue.fetchesWaitFor = new CompletableFuture<>();
+            queue.store("waits", 1);
+            queue.skipToEnd();
+        }
+
+        session.delivery.pubAck(1);
+        session.run();
+
+        assertThat(List.of(ax.fetches, bx.fetches)).containsExactly(1, 1);
+    }
+
+    @Test
+    void qos0DoesNotOvertakeQos0BehindAMessageThatWaitsForTheWindow() {
+        fillTheWindow();
+        bx.storeAndRead("waits", 1);
+        bx.storeAndRead("first", 0);
+        ax.storeAndRead("second", 0);
+        assertThat(session.received()).isEmpty();
+
+        session.delivery.pubAck(1);
+
+        assertThat(session.received()).containsExactly("waits", "first", "second");
+    }
+
+    @Test
+    void aQueueWhoseNextPositionIsKnownFetchesOnlyInItsTurn() {
+        ax.store("first", 0);
+        bx.storeAndRead("second", 0);
+        bx.skipToEnd();
+        assertThat(bx.fetches).isZero();
+
+        ax.read();
+
+        assertThat(session.received()).containsExactly("first", "second");
+    }
+
+    @Test
+    void aQueueThatWasGivenUpFetchesAgainAlthoughItsNextPositionIsKnown() {
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        a.pause();
+        ax.storeAndRead("overtaken", 0);
+        ax.fetchesWaitFor = answer;
+        ax.skipToEnd();
+        a.resume();
+        bx.storeAndRead("passes", 0);
+        session.brokers.failed.add("x");
+        session.pass(BrokerMerge.LONGEST_WAIT);
+        assertThat(session.received()).containsExactly("passes");
+
+        ax.fetchesWaitFor = CompletableFuture.completedStage(null);
+        answer.completeExceptionally(new IllegalStateException("no answer"));
+        session.pass(session.delivery.context.loop.settings.retryMax());
+
+        assertThat(session.received()).containsExactly("overtaken");
+    }
+
+    @Test
+    void waitsForNoBacklogOfAQueueThatWasGivenUp() {
+        ay.store("unreadable", 0);
+        session.queue("b", "y").storeAndRead("overtakes", 0);
+        session.brokers.failed.add("y");
+        session.pass(BrokerMerge.LONGEST_WAIT);
+        session.brokers.failed.clear();
+        b.awaitRoute();
+
+        bx.storeAndRead("passes", 0);
+
+        assertThat(session.received()).containsExactly("overtakes", "passes");
+    }
+
+    @Test
+    void withheldMessagesCountAsWorkOfTheTurn() {
+        a.restrictTo(topic -> false);
+        session.delivery.sources.pause();
+        IntStream.range(0, 3).forEach(i -> ax.storeAndRead("withheld", 0));
+
+        assertThat(session.delivery.merges.mergeOf(a, "x").deliver(2)).isEqualTo(2);
+        assertThat(a.backlog()).isOne();
+    }
+
+    @Test
+    void looksAgainForBacklogsAtOtherBrokersWhenASubscriptionIsAdded() {
+        store(ax, "old");
+        ax.read();
+        session.received();
+        StartPoint from = session.brokers.recentPoint();
+        store(session.queue("c", "y"), "first");
+        store(session.queue("c", "x"), "second");
+        session.resume("c", 1, from, null);
+
+        session.queue("c", "x").read();
+        session.queue("c", "y").read();
+
+        assertThat(session.received()).containsExactly("first", "second");
+    }
+
+    @Test
+    void aLargeSessionOpensTheDeliveriesOfASubscriptionWhenItIsAdded() {
+        IntStream.range(0, Slices.SIZE).forEach(i -> session.subscribe("q" + i, 0));
+
+        assertThat(session.subscribe("last", 0).brokers(StartPoint.EARLIEST)).containsExactlyInAnyOrder("x", "y");
+    }
+
+    @Test
+    void aSubscribeThatChangesNothingLetsTheMergeLookAtNoOtherQueue() {
+        fillTheWindow();
+        bx.storeAndRead("waits", 1);
+        session.subscribe("c", 1);
+        session.queue("c", "x").storeAndRead("waits behind it", 1);
+        AtomicInteger looks = new AtomicInteger();
+        session.queue("c", "x").beforeUnreadFrom = looks::incrementAndGet;
+
+        a.grant(new Subscription(new TopicFilter("a"), Qos.AT_LEAST_ONCE));
+        ax.tell();
+
+        assertThat(looks).hasValue(0);
+    }
+
+    @Test
+    void aMessageOfQos0WakesAMergeThatWaitsForTheWindow() {
+        fillTheWindow();
+        bx.storeAndRead("waits", 1);
+
+        ax.storeAndRead("passes", 0);
+
+        assertThat(session.received()).containsExactly("passes");
+    }
+
+    @Test
+    void anEarlyMessageDoesNotWaitForAPositionThatHasRisen() {
+        ax.storeAndRead("sent", 0);
+        bx.storeAndRead("sent", 0);
+        session.received();
+        ax.store("unread", 0);
+        long position = ax.storeUnannounced(ScriptedSession.message("a", "early", 0));
+        bx.store("later", 0);
+        ax.showEarly(new StoredMessage(ax.entries.get(2).message(), 0, position, session.millis()));
+        assertThat(session.received()).isEmpty();
+        // Another thread has read the entry, and has yet to tell the session.
+        bx.window = bx.window.append(bx.entries.subList(1, 2), Integer.MAX_VALUE, Long.MAX_VALUE);
+
+        ax.tell();
+
+        assertThat(session.received()).containsExactly("early");
     }
 }

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
@@ -18,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Serial;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
@@ -25,6 +29,9 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.LinkActivity;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.Fingerprint;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -539,5 +546,348 @@ final class QueueDeliveryTest {
         session.writer.completeFlushes();
         session.received();
         session.delivery.pubRec(1, () -> {});
+    }
+
+    @Test
+    void notesNoMessageAsSentAheadThatItHasPassed() {
+        long position = queue.storeAndRead("m", 0);
+
+        subscription.at("x").sentAlready(position);
+
+        assertThat(subscription.at("x").sentAhead()).isEmpty();
+    }
+
+    @Test
+    void keepsTheOffsetOfTheLastCursorUntilTheNextHasPassedAnEntry() {
+        long end = queue.storeAndRead("m", 0) + 1;
+        assertThat(Objects.requireNonNull(subscription.watch).onIdle(queue, end))
+                .isTrue();
+
+        queue.tell();
+
+        assertThat(subscription.reachedOffsets()).containsEntry("x", 1L);
+    }
+
+    @Test
+    void aMessageOfQos0InANamedQueueWaitsForTheWindowLikeAnyOther() {
+        try (ScriptedSession named = new ScriptedSession(Receiver.ofNamedQueue(ScriptedSession.CLIENT, 1))) {
+            QueueSubscription binding = named.subscribe("a", 1);
+            named.queue("a", "x").storeAndRead("fills", 0);
+
+            named.queue("a", "x").storeAndRead("waits", 0);
+
+            assertThat(named.received()).containsExactly("fills");
+            assertThat(binding.at("x").seekNextPositionAtMostOnce()).isEqualTo(Cursor.NONE);
+        }
+    }
+
+    @Test
+    void aNamedQueueDeliversAPointToPointMessageThatAFilterMatches() {
+        session.subscribe("#", 1);
+        queue.storeUnannounced(ScriptedSession.message("other/p2p/c", "m", 1));
+
+        queue.read();
+
+        assertThat(session.received()).containsExactly("m");
+    }
+
+    @Test
+    void aDeadLetterThatIsDeliveredAgainHasNoRetryDelay() {
+        queue.entries.add(new StoredMessage(ScriptedSession.message("a", "m", 1), 0, 100, session.millis(), 1));
+
+        queue.read();
+
+        assertThat(session.received()).containsExactly("m");
+    }
+
+    @Test
+    void passesTheCopyOfAnAcknowledgedMessageAsSoonAsItArrives() {
+        ScriptedSession.Queue retries = storeAnUnwantedCopy();
+        session.client.isWritable = false;
+
+        retries.read();
+
+        assertThat(session.writer.positions).containsEntry(retries.name(), 101L);
+    }
+
+    @Test
+    void skipsTheCopyOfAnAcknowledgedMessageThatItHasFetched() {
+        ScriptedSession.Queue retries = storeAnUnwantedCopy();
+
+        retries.skipToEnd();
+
+        assertThat(session.received()).isEmpty();
+        assertThat(session.writer.positions).containsEntry(retries.name(), 101L);
+    }
+
+    private ScriptedSession.Queue storeAnUnwantedCopy() {
+        ScriptedSession.Queue retries = session.queue("retries", "x");
+        StartPoint from = session.brokers.recentPoint();
+        Message message = ScriptedSession.message("a", "m", 1);
+        long position = retries.storeUnannounced(message);
+        retries.entries.set(0, new StoredMessage(message, 0, position, session.millis(), 1));
+        session.delivery.resumeRetries(
+                from, session.absence(), Map.of(Fingerprint.of(message).text(), 1L));
+        return retries;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void asksTheStoreToSkipOnlyAfterManyOmissionsInARow(boolean isEachTenthSent) {
+        for (int i = 0; i < 40; i++) {
+            Message message = ScriptedSession.message("a", "m", 0);
+            queue.storeUnannounced(isEachTenthSent && i % 10 == 0 ? message : expiring(message));
+        }
+        session.pass(Duration.ofMinutes(1));
+
+        queue.skipToEnd();
+
+        assertThat(queue.skips).isEqualTo(isEachTenthSent ? 0 : 1);
+    }
+
+    private Message expiring(Message message) {
+        return message.with(PublishProperties.NONE.expiringAt(session.millis() + 1));
+    }
+
+    @Test
+    void formerFormatsDoNotWaitForAnOverlappingQueueThatIsPaused() {
+        session.fakes.metadata.hasFormerFormats = true;
+        session.subscribe("#", 2).pause();
+        queue.store("m", 2);
+        session.queue("#", "x").entries.addAll(queue.entries);
+        session.queue("#", "x").announce();
+
+        queue.read();
+
+        assertThat(session.writer.inFlight()).hasSize(1);
+    }
+
+    @Test
+    void formerFormatsDoNotWaitForAnOverlappingQueueThatExpectsNoMessage() {
+        session.fakes.metadata.hasFormerFormats = true;
+        session.subscribe("#", 2);
+
+        queue.storeAndRead("m", 2);
+
+        assertThat(session.writer.inFlight()).hasSize(1);
+    }
+
+    @Test
+    void anEarlyMessageDoesNotReleaseTheInheritedIdOfAnUnreadOne() {
+        ScriptedSession.Queue away = session.queue("b", "x");
+        away.storeUnannounced(withSerial(2));
+        long position = away.storeUnannounced(withSerial(3));
+        inheritAnIdForSerial2();
+
+        away.showEarly(new StoredMessage(withSerial(3), 0, position, session.millis()));
+
+        assertThat(session.writer.inFlight()).containsExactly(position);
+        assertThat(session.delivery.window.reserved().searches(away.name(), "x"))
+                .isTrue();
+    }
+
+    @Test
+    void readsAWholeBacklogOfOmittedMessagesToFindTheOneWithTheInheritedId() {
+        ScriptedSession.Queue away = session.queue("b", "x");
+        IntStream.range(0, 40).forEach(i -> away.store("away", 0));
+        away.storeUnannounced(expiring(withSerial(2)));
+        session.pass(Duration.ofMinutes(1));
+        inheritAnIdForSerial2();
+
+        away.skipToEnd();
+        session.writer.completeFlushes();
+
+        assertThat(away.skips).isZero();
+        assertThat(session.received()).containsExactly("PUBREL 7");
+    }
+
+    @Test
+    void aSubscriptionThatEndsReleasesAnInheritedIdOnlyWhenItsEndIsStored() {
+        ScriptedSession.Queue away = session.queue("b", "x");
+        away.storeUnannounced(expiring(withSerial(2)));
+        session.pass(Duration.ofMinutes(1));
+        QueueSubscription resumed = inheritAnIdForSerial2();
+        session.delivery.beginEnd(resumed);
+        away.read();
+        session.writer.completeFlushes();
+        assertThat(session.received()).isEmpty();
+
+        session.delivery.unsubscribe(resumed);
+        session.writer.completeFlushes();
+
+        assertThat(session.received()).containsExactly("PUBREL 7");
+    }
+
+    private static Message withSerial(int number) {
+        return ScriptedSession.message("b", "m" + number, 2).withSerial(new Serial("1-0", number));
+    }
+
+    /** Resumes the filter "b" after a crash. The packet id 7 is reserved. */
+    private QueueSubscription inheritAnIdForSerial2() {
+        SessionChange.Moved field = (SessionChange.Moved) SessionField.RESERVED_ID.put("1-0 b x", 2 << 16 | 7);
+        StartPoint value = StartPoint.EARLIEST.with(field.broker(), 2 << 16 | 7);
+        Absence absence = session.absence();
+        QueueSubscription resumed = session.resume("b", 2, subscription.start(), absence);
+        session.delivery.reserveIdsWhile(() -> true);
+        session.delivery.resumeReservedId(
+                new SessionState(Map.of(), Map.of(field.queue(), value), List.of(), Map.of()), absence);
+        return resumed;
+    }
+
+    @Test
+    void asksLessOftenToSkipWhileTheStoreSkipsNothing() {
+        IntStream.range(0, 500).forEach(i -> queue.storeUnannounced(expiring(ScriptedSession.message("a", "m", 0))));
+        session.pass(Duration.ofMinutes(1));
+
+        queue.skipToEnd();
+
+        // After 32, 64, 128 and 256 of the messages.
+        assertThat(queue.skips).isEqualTo(4);
+    }
+
+    @Test
+    void anEarlyMessageDoesNotOvertakeEntriesThatMustBeFetched() {
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        queue.fetchesWaitFor = answer;
+        queue.store("first", 0);
+        queue.skipToEnd();
+        session.client.isWritable = false;
+        answer.complete(null);
+        queue.store("second", 0);
+        queue.skipToEnd();
+        queue.showEarly("early", 0);
+
+        session.client.isWritable = true;
+        session.delivery.writabilityChanged();
+
+        assertThat(session.received()).containsExactly("first", "second", "early");
+    }
+
+    @Test
+    void anEarlyMessageDoesNotMoveThePositionPastAnUnreadOne() {
+        queue.storeUnannounced(ScriptedSession.message("a", "unread", 0));
+        queue.showEarly("early", 0);
+
+        queue.read();
+
+        assertThat(session.received()).containsExactly("early", "unread");
+    }
+
+    @Test
+    void aFetchThatMakesNoProgressIsRepeatedOnlyAfterAPause() {
+        queue.mostPerFetch = 0;
+        queue.onFetch = () -> queue.mostPerFetch = 1;
+        queue.store("m", 0);
+        queue.skipToEnd();
+        assertThat(session.received()).isEmpty();
+
+        session.pass(session.delivery.context.loop.settings.retryMin());
+
+        assertThat(session.received()).containsExactly("m");
+    }
+
+    @Test
+    void countsNoBacklogFromAnOffsetOfAnEarlierGeneration() {
+        queue.storeAndRead("lost", 0);
+
+        queue.window = MessageWindow.emptyAt(50, 1);
+
+        assertThat(subscription.backlog()).isZero();
+    }
+
+    @Test
+    void theStoreMaySkipNothingOfTheAbsenceOfANamedQueue() {
+        try (ScriptedSession named = new ScriptedSession(Receiver.ofNamedQueue(ScriptedSession.CLIENT, 1))) {
+            QueueSubscription binding = named.resume("a", 1, StartPoint.EARLIEST, named.absence());
+
+            assertThat(binding.unwanted("x").awayBefore()).isZero();
+        }
+    }
+
+    @Test
+    void aNewSubscriptionKeepsAMessageWithRetainWhileItsQueryHasPausedIt() {
+        Message retained = new Message(new TopicName("a"), Payload.EMPTY, Qos.AT_MOST_ONCE, true, null);
+        subscription.awaitConfirmation();
+        assertThat(subscription.maySkip(retained)).isTrue();
+
+        subscription.pause();
+
+        assertThat(subscription.maySkip(retained)).isFalse();
+    }
+
+    @Test
+    void aSkippedMessageToTheClientAloneIsRepeatedWithItsPacketId() {
+        Receiver receiver = new Receiver(ScriptedSession.CLIENT, 2, true, false, true, true);
+        try (ScriptedSession mqtt3 = new ScriptedSession(receiver)) {
+            mqtt3.client.mayRepeat = false;
+            mqtt3.subscribe("direct", 1);
+            mqtt3.queue("direct", "x").storeAndRead("skipped", 1);
+            mqtt3.queue("direct", "x").storeAndRead("later", 1);
+            mqtt3.delivery.pubAck(2);
+
+            for (int i = 0; i < 5; i++) {
+                mqtt3.delivery.noticed(LinkActivity.PACKET);
+                mqtt3.pass(ConnectSettings.builder().build().retryAfter());
+            }
+
+            assertThat(mqtt3.received()).startsWith("skipped", "later", "skipped");
+            assertThat(mqtt3.fakes.meters.count("mqtt_set_aside")).isZero();
+        }
+    }
+
+    @Test
+    void aDeletedMessageThatWasSentAheadIsNotReportedAsExpired() {
+        SessionState state = new SessionState(
+                Map.of(),
+                Map.of(),
+                List.of(),
+                Map.of(),
+                Map.of(),
+                Map.of(queue.name(), Map.of("x", List.of(100L))),
+                Map.of(queue.name(), Map.of("x", 0L)));
+        session.brokers.expired = 3;
+        List<Long> reported = new ArrayList<>();
+
+        session.delivery.countExpired(state, expired -> reported.add(expired.messages()));
+
+        assertThat(reported).containsExactly(2L);
+    }
+
+    @Test
+    void fetchesTheRestOfAnEntryThatItHasBegunToOmit() {
+        IntStream.range(0, ScriptedSession.WINDOW).forEach(i -> queue.storeAndRead("fills", 1));
+        session.received();
+        Message message = ScriptedSession.message("a", "m", 1);
+        List<StoredMessage> parts = IntStream.rangeClosed(0, 16)
+                .mapToObj(i -> StoredMessage.part(i < 16 ? expiring(message) : message, i, 200 + i, session.millis()))
+                .toList();
+        queue.entries.add(StoredMessage.ofParts(ScriptedSession.WINDOW, 300, session.millis(), parts));
+        session.pass(Duration.ofMinutes(1));
+        queue.read();
+        queue.skipToEnd();
+
+        session.delivery.pubAck(1);
+
+        assertThat(session.received()).containsExactly("m");
+        assertThat(queue.skips).isZero();
+    }
+
+    @Test
+    void aQueueThatIsSkippingIsNotGivenUp() {
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        queue.skipsWaitFor = answer;
+        session.subscribe("b", 0);
+        IntStream.range(0, 40).forEach(i -> queue.storeUnannounced(expiring(ScriptedSession.message("a", "m", 0))));
+        queue.store("first", 0);
+        session.pass(Duration.ofMinutes(1));
+        queue.skipToEnd();
+        session.queue("b", "x").storeAndRead("second", 0);
+        session.brokers.failed.add("x");
+        session.pass(BrokerMerge.LONGEST_WAIT);
+        session.pass(BrokerMerge.LONGEST_WAIT);
+
+        answer.complete(null);
+
+        assertThat(session.received()).containsExactly("first", "second");
     }
 }

@@ -30,12 +30,14 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
@@ -76,10 +78,18 @@ final class ScriptedSession implements AutoCloseable {
 
     /** For a client of MQTT 5.0 that gets one copy for overlapping filters. */
     ScriptedSession() {
-        this(new Receiver(CLIENT, WINDOW, false, true, true, true));
+        this(BacklogLimits.NONE);
+    }
+
+    ScriptedSession(BacklogLimits limits) {
+        this(new Receiver(CLIENT, WINDOW, false, true, true, true), limits);
     }
 
     ScriptedSession(Receiver receiver) {
+        this(receiver, BacklogLimits.NONE);
+    }
+
+    private ScriptedSession(Receiver receiver, BacklogLimits limits) {
         channel.freezeTime();
         LeaseRenewals lease = new LeaseRenewals() {
             @Override
@@ -105,7 +115,7 @@ final class ScriptedSession implements AutoCloseable {
                         (to, message, outcome) -> {},
                         cache,
                         lease),
-                BacklogLimits.NONE,
+                limits,
                 fakes.tracer,
                 new DeliveryMeters(host, fakes.meters),
                 channel.eventLoop());
@@ -210,10 +220,23 @@ final class ScriptedSession implements AutoCloseable {
         /** What another thread does just before {@link #unreadFrom}. */
         Runnable beforeUnreadFrom = () -> {};
 
+        /** The same, just after it. */
+        Runnable afterUnreadFrom = () -> {};
+
         @Nullable
         Passed passed;
 
         int fetches;
+        int skips;
+        CompletionStage<?> skipsWaitFor = CompletableFuture.completedStage(null);
+        int mostPerFetch = Integer.MAX_VALUE;
+        Runnable onFetch = () -> {};
+
+        /** How often a session has asked for the {@link #end}. */
+        int endRequests;
+
+        /** Each of these requests is answered when this completes. */
+        CompletionStage<?> endsWaitFor = CompletableFuture.completedStage(null);
 
         /** Each fetch is answered when this completes. */
         CompletionStage<?> fetchesWaitFor = CompletableFuture.completedStage(null);
@@ -315,6 +338,12 @@ final class ScriptedSession implements AutoCloseable {
         @Override
         public long unreadFrom() {
             beforeUnreadFrom.run();
+            long unread = firstUnread();
+            afterUnreadFrom.run();
+            return unread;
+        }
+
+        private long firstUnread() {
             if (announced <= window.end()) {
                 return Long.MAX_VALUE;
             }
@@ -354,9 +383,25 @@ final class ScriptedSession implements AutoCloseable {
 
         @Override
         public CompletionStage<Slice> fetch(long offset, int max) {
-            int end = Math.min(entries.size(), (int) offset + max);
+            int end = Math.min(entries.size(), (int) offset + Math.min(max, mostPerFetch));
             fetches++;
-            return fetchesWaitFor.thenApply(due -> new Slice(entries.subList((int) offset, end), end));
+            onFetch.run();
+            Slice slice = new Slice(entries.subList((int) offset, end), end);
+            return fetchesWaitFor.thenApply(due -> slice);
+        }
+
+        @Override
+        public CompletionStage<Long> end() {
+            endRequests++;
+            long end = Math.max(announced, window.end());
+            return endsWaitFor.thenApply(due -> end);
+        }
+
+        /** Skips nothing. */
+        @Override
+        public CompletionStage<Skipped> skip(long offset, long end, Unwanted unwanted) {
+            skips++;
+            return skipsWaitFor.thenApply(due -> Skipped.NOTHING);
         }
     }
 
@@ -381,6 +426,9 @@ final class ScriptedSession implements AutoCloseable {
         CompletableFuture<StartPoint> answer;
 
         int questions;
+
+        /** The answer to {@link Interest#expiredFrom}. */
+        long expired;
 
         private final Map<QueueName, Map<String, Queue>> queues = new HashMap<>();
         private final Map<QueueName, QueueListener> listeners = new HashMap<>();
@@ -469,6 +517,11 @@ final class ScriptedSession implements AutoCloseable {
                 }
 
                 @Override
+                public CompletionStage<Long> expiredFrom(String broker, long offset) {
+                    return CompletableFuture.completedStage(expired);
+                }
+
+                @Override
                 public CompletionStage<Void> findUnannounced(String broker) {
                     CompletableFuture<Void> check = new CompletableFuture<>();
                     checks.add(check);
@@ -506,6 +559,7 @@ final class ScriptedSession implements AutoCloseable {
         boolean mayRepeat = true;
         long writableBytes = 1 << 20;
         Predicate<String> takesFrom = broker -> true;
+        Predicate<String> includesPayload = payload -> true;
 
         /** A copy for more subscriptions is too large for the client. */
         int mostSubscriptions = Integer.MAX_VALUE;
@@ -516,6 +570,11 @@ final class ScriptedSession implements AutoCloseable {
         public void send(OutgoingMessage message) {
             received.add(message.message().payload().utf8());
             isWritable &= !isFullAfterNext;
+        }
+
+        @Override
+        public boolean includes(OutgoingMessage message) {
+            return includesPayload.test(message.message().payload().utf8());
         }
 
         @Override
