@@ -37,7 +37,7 @@ public record DeliveryMove(SessionDelivery delivery) {
 
     /**
      * Whether groups would give messages of this client to other members, or the next gateway would send some for the
-     * first time with DUP.
+     * first time with DUP. See {@code RecordedAheadTest#aMoveWaitsUntilTheyAreSent}.
      */
     public boolean awaitsClient() {
         return delivery.shared.wouldGiveBack() || delivery.window.hasRecordedAhead();
@@ -61,7 +61,11 @@ public record DeliveryMove(SessionDelivery delivery) {
         delivery.sources.resume();
     }
 
-    /** Whether no message waits for the session store or for its place, or is on its way to the retry queue, and no PUBREL waits. */
+    /**
+     * Whether no message waits for the session store or for its place, or is on its way to the retry queue, and no
+     * PUBREL waits. A message that waits for its record counts as in flight, so the next gateway would take it for
+     * sent. See {@code DeliveryMoveTest#isNotQuietWhileAMessageWaitsForItsRecord}.
+     */
     public boolean isQuiet() {
         return !delivery.context.output.isWaiting()
                 && !delivery.awaitsPlaces()
@@ -82,7 +86,9 @@ public record DeliveryMove(SessionDelivery delivery) {
             }
             QueuePosition position = each.position();
             Map<String, Long> next = new HashMap<>(position.next().marks());
-            if (!each.isResumed()) { // the next gateway would read all of a broker that has come since the SUBSCRIBE
+            // The next gateway would read all of a broker that has come since the SUBSCRIBE
+            // (MoveTest#skipsTheOldMessagesOfABrokerThatHasComeSinceItsSubscription).
+            if (!each.isResumed()) {
                 firstPoint.marks().forEach((broker, first) -> {
                     if (each.from.at(broker) == 0) {
                         next.merge(broker, first, Math::max);
@@ -96,6 +102,8 @@ public record DeliveryMove(SessionDelivery delivery) {
             position.early()
                     .forEach((broker, places) -> changes.add(new SessionChange.SentAhead(each.queue, broker, places)));
         }
+        // A clean session has never written its messages in flight. The next gateway needs them to match the
+        // acknowledgements (DeliveryMoveTest#aCleanSessionTakesItsMessagesInFlightAlong).
         if (!delivery.context.writer.isStored()) {
             Set<Integer> ofGroups = delivery.shared.unacknowledged();
             delivery.window.inflight().all().stream()
@@ -155,6 +163,8 @@ public record DeliveryMove(SessionDelivery delivery) {
             if (lists == null) {
                 lists = memory.lists().getOrDefault(shortName(each), DeliveryMemory.RetainedLists.NONE);
             }
+            // The queue may still have messages that the client has got as retained messages. They would come a second
+            // time (DeliveryMoveTest#skipsALiveMessageThatTheLastGatewayHasSentAsRetained).
             each.prefetchedUpTo = lists.prefetchedUpTo();
             if (!lists.unfinished().isEmpty() || !lists.awaited().isEmpty()) {
                 delivery.retained().restore(each, lists, store);

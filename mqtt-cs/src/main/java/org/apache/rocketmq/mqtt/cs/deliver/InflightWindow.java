@@ -362,7 +362,7 @@ final class InflightWindow {
 
     void pubAck(int packetId) {
         // The message may have left the window: back to its group at a move, or for the retry queue. Its packet id was
-        // kept for this late PUBACK.
+        // kept for this late PUBACK (QueueDeliveryTest#aLatePubAckFreesThePlaceOfAMessageThatWentBackToItsGroup).
         if (inflight != null && inflight.removeGivenBack(packetId)) {
             onRoom.run();
         } else if (retries == null || !retries.acknowledgeLate(packetId)) {
@@ -482,7 +482,8 @@ final class InflightWindow {
     }
 
     private void completed(int packetId) {
-        // A message that its group keeps was never written to this session.
+        // A message that its group keeps was never written to this session
+        // (SharedSubscriptionTest#theSessionStoresNothingOfAMessageThatItsGroupKeeps).
         if (!groups.completed(packetId) && context.writer.isStored()) {
             context.writer.add(new SessionChange.Completed(packetId));
         }
@@ -525,8 +526,9 @@ final class InflightWindow {
         List<Integer> unsent = unsentIds();
         for (Wait wait : late) {
             Delivery delivery = wait.delivery;
-            // The group has taken the message back, the protocol allows no repeat, or the client has not got the
-            // message on this connection yet.
+            // The group has taken the message back, the protocol allows no repeat
+            // (SharedSubscriptionTest#theTimeOutsOfAGroupRepeatNoOtherMessageToAClientOfMqtt5_MQTT5_4_4_0_1), or the
+            // client has not got the message on this connection yet.
             if (groups.timedOut(delivery.packetId())
                     || !context.receiver.repeatsOnSameConnection()
                     || unsent.contains(delivery.packetId())) {

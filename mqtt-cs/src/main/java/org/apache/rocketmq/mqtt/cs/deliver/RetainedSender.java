@@ -172,7 +172,8 @@ public final class RetainedSender extends MessageSource {
         }
 
         private void read(RetainedQuery query) {
-            // The first pages of all filters are in memory together.
+            // The first pages of all filters are in memory together
+            // (RetainedSenderTest#keepsOnePageOfMemoryForManySubscriptions).
             int limit = Math.min(pageLimit(query.subscription), maxPageBytes() - MIN_PAGE_BYTES - pageBytes);
             context.call(() -> find(query, Math.max(1, limit)), found -> answered(query, found), fault -> {
                 LOG.debug("filter={} retained messages not read before the SUBACK", query.filter, fault);
@@ -190,6 +191,8 @@ public final class RetainedSender extends MessageSource {
                 }
                 return;
             }
+            // A live message has overtaken the read, and the page may have an older message of its topic
+            // (RetainedPrefetchTest#deliversLiveMessagesDuringTheFirstReadAndNoOlderOneAfterThem).
             if (found != null && !query.accepts(found)) {
                 read(query);
                 return;
@@ -332,7 +335,8 @@ public final class RetainedSender extends MessageSource {
             if (from == null || !subscription.isResumed()) {
                 continue;
             }
-            // A connection that has moved here has brought its queries, which must not run twice.
+            // A connection that has moved here has brought its queries, which must not run twice
+            // (RetainedAfterReconnectTest#eachComesOnceAcrossReconnectsAndMoves).
             Optional<RetainedQuery> running = moved.getOrDefault(subscription, List.of()).stream()
                     .max(Comparator.comparingLong(each -> each.position().revision()));
             RetainedQuery query = running.orElseGet(() -> new RetainedQuery(subscription, from, store));
@@ -370,7 +374,8 @@ public final class RetainedSender extends MessageSource {
     }
 
     private void remove(RetainedQuery query) {
-        // The pause before a retry belongs to this query, and would hold up the next.
+        // The pause before a retry belongs to this query, and would hold up the next
+        // (RetainedQueryTest#theEndOfASubscriptionEndsThePauseOfItsFailedRead).
         if (query == withoutPage.peek() && retry != null) {
             retry.cancel(false);
             retry = null;

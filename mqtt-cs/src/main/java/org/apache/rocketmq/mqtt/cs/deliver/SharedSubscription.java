@@ -145,7 +145,10 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         wanted = subscription;
     }
 
-    /** The messages of a new subscription wait until it is {@link #confirmed}. */
+    /**
+     * The messages of a new subscription wait until it is {@link #confirmed}.
+     * See {@code SharedSubscriptionTest#sendsNothingBeforeTheSubAck}.
+     */
     public void awaitConfirmation() {
         awaitsConfirmation = true;
     }
@@ -168,7 +171,8 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             messages.forEach(message -> awaited.remove(message.source()));
         }
         // The group has given these messages before it learnt of the UNSUBSCRIBE or the move. No connection would send
-        // or return them otherwise.
+        // or return them otherwise (SharedSubscriptionTest#returnsAMessageThatComesAfterTheUnsubscribe,
+        // SharedSubscriptionTest#returnsAMessageThatComesAfterItsDeparture).
         if ((stopped || departure != null) && !closed) {
             messages.forEach(message -> group.returned(this, message.source(), Reason.UNSENT));
         } else if (!closed) { // otherwise the group knows that the member has left
@@ -213,6 +217,8 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     int deliver(int max) {
         stopReason = StopReason.IDLE;
         int delivered = 0;
+        // After a move, the group gives new messages while the unsent ones are still being read. The new messages would
+        // overtake them (SharedSubscriptionTest#newMessagesWaitForThoseThatAreReadAfterAMove).
         while (!waiting.isEmpty() && !awaitsConfirmation && unread.isEmpty() && !isRereading) {
             GroupMessage next = waiting.element();
             Message whole = next.content().get();
@@ -223,7 +229,8 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
                 return delivered;
             } else if (qos == Qos.EXACTLY_ONCE && !isStored() && !isRemoved) {
                 // The client has raised its QoS since the message came. A clean session may send a message with QoS 2
-                // only after it has left the group, or another member could get it too. So it goes back.
+                // only after it has left the group, or another member could get it too. So it goes back
+                // (SharedSubscriptionTest#aCleanSessionReturnsAWaitingMessageWhenItsQosRisesTo2).
                 waiting.remove();
                 group.returned(this, next.source(), Reason.UNSENT);
             } else if (next.content().isGone()) {
@@ -282,7 +289,8 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             group.done(this, message.source());
         } else {
             // One write moves the message from the session of the group to this session, so after a crash exactly one
-            // of them has it [MQTT5-4.8.2-4]. The client gets it only if that write has taken it.
+            // of them has it [MQTT5-4.8.2-4]. The client gets it only if that write has taken it
+            // (SharedSubscriptionTest#doesNotSendAMessageOfQos2ThatItsWriteHasNotTaken).
             context.writer.add(message.taken(delivery));
             moving++;
             context.output.writeWhenMoved(outgoing(message, whole, qos, packetId), () -> isMoved(message, packetId));
@@ -315,7 +323,9 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     boolean completed(int packetId) {
         Delivery.Queued message = unacknowledged.remove(packetId);
         if (message != null) {
-            group.done(this, message); // even if it was given back: another member may not have got it yet
+            // Even if it was given back: another member may not have got it yet
+            // (SharedSubscriptionTest#aLateAcknowledgementEndsAMessageThatWasGivenBack).
+            group.done(this, message);
             leaveIfIdle();
         }
         return message != null;
@@ -340,7 +350,8 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
 
     /** The client does not acknowledge a message in time, perhaps of another subscription. Others get what waits for it. */
     void stall() {
-        // Also the messages that are not late yet, which another member would otherwise get behind newer messages.
+        // Also the messages that are not late yet, which another member would otherwise get behind newer messages
+        // (SharedSubscriptionTest#aStalledMemberGivesAllMessagesBackInTheirOrderAndStartsAgainAtAnAcknowledgement).
         List.copyOf(unacknowledged.keySet()).forEach(this::giveBack);
         if (!stopped && departure == null && !waiting.isEmpty()) {
             stalled = true;
@@ -383,6 +394,10 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         }
     }
 
+    /**
+     * A stall and a pause can overlap. The end of one must not let the group give messages during the other.
+     * See {@code SharedSubscriptionTest#anAcknowledgementDoesNotStartAStalledMemberThatIsAboutToMove}.
+     */
     private void startIfFree() {
         if (!stalled && !paused && !stopped) {
             group.start(this);
@@ -393,11 +408,19 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         return closed || !isMoving();
     }
 
+    /**
+     * Until the group has confirmed the pause, its messages may be on their way here, and would come after the
+     * departure. See {@code SharedSubscriptionTest#aMoveWouldGiveMessagesBackUntilTheGroupHasConfirmedThePause}.
+     */
     boolean wouldGiveBack() {
         return !closed && (stopped || (paused && !hasLastMessages));
     }
 
-    /** A stored session can take a message of QoS 2 only from the claim that gave it. */
+    /**
+     * A stored session can take a message of QoS 2 only from the claim that gave it. After a move it therefore asks the
+     * group for its unsent messages, and does not read them.
+     * See {@code SharedSubscriptionTest#aStoredSessionWithQos2AsksItsGroupForTheUnsentMessagesOfAMove}.
+     */
     private boolean needsClaimOfGroup() {
         return isStored() && qos() == Qos.EXACTLY_ONCE;
     }
@@ -556,6 +579,11 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         return moving > 0 || (removal != null && removal.isWriting());
     }
 
+    /**
+     * After an UNSUBSCRIBE, the member stays until its messages are answered. Otherwise the group would give them to
+     * other members too.
+     * See {@code SharedSubscriptionTest#leavesItsGroupOnlyWhenItsLastMessageIsAcknowledged_MQTT_3_10_4_3}.
+     */
     private void leaveIfIdle() {
         if (stopped && !closed && isIdle()) {
             closed = true;

@@ -390,6 +390,8 @@ final class AckTimeoutsTest {
     void aCopyWaitsWhileTheClientAcknowledgesOtherMovedMessages() {
         TestClient client = subscriber(1);
         skipTwo(client);
+        // Both messages were repeated once, so their copies are due after two intervals.
+        intervals(client, 1);
         gateway.pass(INTERVAL.minusSeconds(2));
 
         client.send(pubAck(2));

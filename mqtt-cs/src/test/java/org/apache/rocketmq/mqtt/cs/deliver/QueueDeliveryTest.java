@@ -31,6 +31,7 @@ import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.DeliveryMemory;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.Fingerprint;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
 import org.junit.jupiter.api.AfterEach;
@@ -889,5 +890,21 @@ final class QueueDeliveryTest {
         answer.complete(null);
 
         assertThat(session.received()).containsExactly("first", "second");
+    }
+
+    @Test
+    void aLatePubAckFreesThePlaceOfAMessageThatWentBackToItsGroup() {
+        session.delivery
+                .window
+                .inflight()
+                .restore(
+                        List.of(),
+                        new DeliveryMemory.PacketIds(4, List.of(), List.of(), List.of(1, 2, 3, 4), Map.of()));
+        queue.storeAndRead("waits", 1);
+        assertThat(session.received()).isEmpty();
+
+        session.delivery.pubAck(1);
+
+        assertThat(session.received()).containsExactly("waits");
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** The metadata fails while the retained messages of the filter "#" are read. */
 final class RetainedQueryTest {
     private final ScriptedSession session = new ScriptedSession();
-    private final QueueSubscription subscription = session.subscribe("#", 1);
+    private QueueSubscription subscription = session.subscribe("#", 1);
     private final ScriptedSession.Queue queue = session.queue("#", "x");
     private int reads;
 
@@ -69,6 +69,18 @@ final class RetainedQueryTest {
         storeLive("live");
 
         assertThat(session.received()).hasSize(2).endsWith("live");
+    }
+
+    @Test
+    void theEndOfASubscriptionEndsThePauseOfItsFailedRead() {
+        sendRetained(0);
+        session.delivery.unsubscribe(subscription);
+        subscription = session.subscribe("#", 1);
+        int before = reads;
+
+        sendRetained(0);
+
+        assertThat(reads - before).as("the reads before and after the SUBACK").isEqualTo(2);
     }
 
     @Test
