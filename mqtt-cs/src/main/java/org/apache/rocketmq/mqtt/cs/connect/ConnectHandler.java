@@ -92,11 +92,14 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
     /**
      * The count of changes of users when the login began. A later change has not found this connection, so the login is
-     * checked again.
+     * checked again. See {@code ChangedRightsTest#endsALoginWhoseUserIsRemovedBeforeItsSessionBegins}.
      */
     private int userChanges;
 
-    /** The gateway stops, and has asked for a move during the login. The session moves as soon as it exists. */
+    /**
+     * The gateway stops, and has asked for a move during the login. The session moves as soon as it exists.
+     * See {@code MoveTest#movesBeforeTheConnectAndAfterALogin}.
+     */
     private boolean mustMove;
 
     private @Nullable Future<?> timeout;

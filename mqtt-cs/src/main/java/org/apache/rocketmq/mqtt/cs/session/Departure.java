@@ -148,11 +148,14 @@ final class Departure extends ChannelInboundHandlerAdapter {
             isRequired = true;
             // A step back waits for as long as further clients are sent away. This client may wait for a broker, and be
             // closed seconds later. If it counted only then, the wills and groups of the gateway would wait once more.
+            // (MoveObstaclesTest#aClientThatMustMoveCountsAsSentAwayWhileItWaits)
             ownership.slot().isSentAway = true;
         }
         if (step != Step.NONE) {
             return;
         }
+        // The metadata cannot park during an upgrade, and neither can the store of a plug-in.
+        // (MoveTest#staysOrIsClosedWhileTheMetadataCannotPark)
         if (!node.sessions().canPark()) {
             giveUp(UsableFeatures.NOT_YET);
         } else if (!isRequired
@@ -175,11 +178,18 @@ final class Departure extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** A session with so many subscriptions pauses for a while after a move, which a better balance is not worth. */
+    /**
+     * A session with so many subscriptions pauses for a while after a move, which a better balance is not worth.
+     * See {@code MoveObstaclesTest#aSessionWithManySubscriptionsMovesOnlyIfItMust}.
+     */
     private boolean isLarge() {
         return session.subscriptions.all().size() > Slices.SIZE;
     }
 
+    /**
+     * Whether a move would have to wait: for the reasons in {@link #mayStopReading}, or for a client that has not read
+     * the rest of a large message. See {@code MoveObstaclesTest#anOptionalMoveDoesNotBeginInTheMiddleOfALargeMessage}.
+     */
     private boolean awaitsClient() {
         return handler.isLoggingIn()
                 || session.publishes.isHolding()
@@ -228,7 +238,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
             decoder.hold(HoldReason.MOVING);
         }
         // An AUTH was read before the reading stopped, and has waited behind other packets. The login needs the
-        // client's next AUTH, so we read again.
+        // client's next AUTH, so we read again. (MoveObstaclesTest#aLoginThatBeginsDuringAMoveIsFinishedFirst)
         if (step == Step.ANSWERS && handler.isLoggingIn()) {
             step = Step.AWAITS_CLIENT;
             decoder.release(HoldReason.MOVING);
@@ -237,6 +247,8 @@ final class Departure extends ChannelInboundHandlerAdapter {
             delivery().pause();
             proceedSoon(); // the decoder may be running
         } else if (step == Step.WRITES && isAnswered() && delivery().isQuiet() && handler.output.writeAll()) {
+            // Parking needs a quiet delivery. An offered message, for example, has no log position yet, and the next
+            // gateway would send it again. (OfferedCommandTest#aMoveWaitsForThePlaceOfTheCommand)
             writeSession();
             if (!isWriting) {
                 park();
@@ -247,6 +259,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
     /**
      * Whether the connection ends here. After the reading has stopped, an end of the input behind unread packets does
      * not count: it moves with these packets.
+     * See {@code MoveObstaclesTest#anEndOfTheInputBehindUnreadPacketsMovesWithThem}.
      */
     private boolean isClosing() {
         return handler.hasInputEnded() || (step == Step.AWAITS_CLIENT ? decoder.isEnding() : decoder.ignoresHolds());
@@ -316,10 +329,13 @@ final class Departure extends ChannelInboundHandlerAdapter {
     }
 
     private void park() {
+        // The ticket cannot carry the answers that wait for the backlog, and parking may take long.
+        // (FirstAnswersTest#theyDoNotWaitForTheParking)
         handler.releaseAnswers();
         step = Step.PARKS;
         session.park();
         // The metadata knows nothing of a clean session, so its subscriptions are written with the parking.
+        // (MoveTest#deliversTheMessagesOfTheGapAndRepeatsNoneInFlight)
         List<SubscriptionState> unstored = ownership.isStored() ? List.of() : List.copyOf(session.subscriptions.all());
         List<SessionChange> changes = new ArrayList<>();
         unstored.forEach(each -> changes.add(each.parked(node.ports().queues())));
@@ -355,6 +371,11 @@ final class Departure extends ChannelInboundHandlerAdapter {
                 handler.sentAliases());
     }
 
+    /**
+     * The routes that the next gateway adds before it continues a clean session. The metadata ends the routes of such a
+     * session when it is continued, unless it is large, so messages in between would be lost.
+     * See {@code MoveTest#aCleanSessionContinuesOnlyWithItsRoutes}.
+     */
     private List<TopicFilter> routesOf(List<SubscriptionState> unstored) {
         List<TopicFilter> filters = unstored.stream()
                 .filter(each -> each.delivery != null)
@@ -380,6 +401,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
 
     private void notParked(Throwable fault) {
         // A later claim has fenced this one: see userEventTriggered.
+        // (MoveObstaclesTest#aConnectionWhoseParkingIsRefusedEndsAsTakenOver)
         if (GatewayException.of(fault).category() == Category.REFUSED) {
             endHere(EndRequest.TAKEN_OVER);
         } else {
@@ -396,6 +418,8 @@ final class Departure extends ChannelInboundHandlerAdapter {
     }
 
     private void stay() {
+        // This step has paused the deliveries, and the client would get no further message.
+        // (MoveTest#staysAndDeliversIfItsSessionCannotBeWritten)
         if (step == Step.WRITES) {
             delivery().resume();
         }

@@ -16,8 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the metadata that the will of a drained client must wait. The connection stays open until then, because the
- * client's next claim can be faster than the end of this one. Event loop only; ends with the session.
+ * Tells the metadata that the will of a drained client must wait, so that a return to another gateway cancels the will.
+ * The connection stays open until that is stored. Otherwise the client's next claim could reach the metadata first, and
+ * make the will due at once. See {@code DrainedWillTest#closesWhenTheDelayIsStoredAndPublishesTheWillAfterIt}.
+ *
+ * <p>Event loop only; ends with the session.
  */
 final class DrainedWill {
     private static final Logger LOG = LoggerFactory.getLogger(DrainedWill.class);
@@ -36,7 +39,8 @@ final class DrainedWill {
     }
 
     /**
-     * @param isDiscarded with earlier formats, a discarded will has an endless delay, which must stay
+     * @param isDiscarded whether a DISCONNECT has come meanwhile. With earlier formats, a discarded will has an endless
+     *     delay, which a repeated request would shorten. See {@code DrainedWillTest#aDiscardedWillGetsNoNewDelay}
      * @param close runs later on the event loop, when the connection need not wait any longer
      * @return null if wills are not delayed
      */
@@ -55,6 +59,7 @@ final class DrainedWill {
                     return null;
                 }));
         // A gateway must also stop without the metadata. Its wills then become due with its lease, as after a crash.
+        // (DrainedWillTest#closesWithoutASureLeaseAndStillDelaysTheWill)
         Future<?> timer = loop.scheduleWithFixedDelay(
                 () -> {
                     if (!node.ports().nodes().isLeaseSure()) {

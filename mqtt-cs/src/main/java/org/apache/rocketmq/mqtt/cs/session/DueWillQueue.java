@@ -35,7 +35,11 @@ final class DueWillQueue {
         });
     }
 
-    /** Unlike other tasks, a scheduled one runs only after the loop has read from its sockets again. */
+    /**
+     * Unlike other tasks, a scheduled task runs only after the loop has read from its sockets again. Otherwise the
+     * clients of the loop would wait for all wills of a dead node.
+     * See {@code DueWillQueueTest#theEventLoopDoesOtherWorkAfterAFewWills}.
+     */
     private void plan() {
         if (!isPlanned && !waiting.isEmpty() && !loop.isShuttingDown()) { // otherwise another node gets the wills
             isPlanned = true;

@@ -14,7 +14,10 @@ import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
  * first answer. Its packets take effect meanwhile. Event loop only; ends with its release.
  */
 final class FirstAnswers {
-    /** A client that sends so many packets does not wait for an answer. */
+    /**
+     * A client that sends so many packets does not wait for an answer.
+     * See {@code FirstAnswersTest#aClientThatSendsManyPacketsGetsThemInOrder}.
+     */
     private static final int MOST = 256;
 
     private final ClientConnection connection;

@@ -14,12 +14,17 @@ import org.jspecify.annotations.Nullable;
  * Limits the messages that a resumed session gets before the answer to its first packet. Simple libraries subscribe at
  * once, and wait only briefly for the SUBACK, or drop the messages before it. They acknowledge these messages, so the
  * window alone is no limit. A client that begins with an acknowledgement waits for nothing.
+ * See {@code FirstRequestTest#acknowledgementsBringNoFurtherMessagesBeforeTheSubAck}.
+ * See {@code FirstRequestTest#aClientThatBeginsWithAnAcknowledgementGetsItsWholeWindow}.
  *
  * <p>Event loop only; ends with the limit.
  */
 final class FirstRequest {
 
-    /** As long as a SUBSCRIBE may take. Other answers can wait for the metadata without end, and deliveries must not. */
+    /**
+     * As long as a SUBSCRIBE may take. Other answers can wait for the metadata without end, and deliveries must not.
+     * See {@code FirstRequestTest#anAnswerThatDoesNotComeDoesNotStopDeliveriesForGood}.
+     */
     static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
 
     private final ClientConnection connection;

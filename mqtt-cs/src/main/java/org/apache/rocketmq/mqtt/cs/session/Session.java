@@ -94,7 +94,10 @@ final class Session {
     /** Null unless the session ends with subscriptions that have no start point. */
     private @Nullable Set<TopicFilter> unstarted;
 
-    /** They fail if the session ends before its answer. */
+    /**
+     * They fail if the session ends before its answer, or the operator would wait for ever.
+     * See {@code SessionTest#theRequestOfAnOperatorFailsWithTheConnection}.
+     */
     private List<CompletableFuture<Void>> operatorRequests = List.of();
 
     private enum Phase {
@@ -136,7 +139,7 @@ final class Session {
                 : SessionWriter.NONE;
         this.delivery = deliveries.apply(writer);
         // Without a sure lease, the client's next connection may not have waited for this one, and may use the reserved
-        // packet id for another message.
+        // packet id for another message. (SessionTest#usesAReservedPacketIdOnlyWithASureLease)
         if (writer.isStored()) {
             delivery.reserveIdsWhile(() ->
                     node.formats().hasReservedIds() && node.ports().nodes().isLeaseSure());
@@ -169,7 +172,11 @@ final class Session {
         this.subscribes = new SubscribeFlow(context, steps, requests, onFinished);
     }
 
-    /** Whether a SUBSCRIBE must wait for the will of the client's last connection. */
+    /**
+     * Whether a SUBSCRIBE must wait for the will of the client's last connection. If that will were stored after the
+     * SUBSCRIBE, the client would get its own old will as a new message.
+     * See {@code WillOrderTest#aClientThatSubscribesAfterATakeoverDoesNotGetItsOldWill}.
+     */
     boolean awaitsWill(Packet.Subscribe packet) {
         MessageHold hold = ownership.slot().hold;
         return hold != null && packet.requests().stream().anyMatch(each -> hold.concerns(each.filter()));
@@ -178,8 +185,12 @@ final class Session {
     /**
      * The client was sent a command of another publisher, and this message may be its answer. A subscriber of both must
      * get the command first. If the command was offered and is not stored yet, the answer could get the lower log
-     * position, so it waits in a {@link MessageHold}. If the command was sent a moment ago, other subscribers may not
-     * know of it yet, so they must read the answer from the broker.
+     * position, so the answer waits in a {@link MessageHold}.
+     * See {@code OfferedCommandTest#theAnswerIsStoredAfterTheCommand}.
+     *
+     * <p>Other subscribers may not know of the command yet, so they must read the answer from the broker, where they
+     * find the command first. After {@link #ANNOUNCING}, only the subscribers at other gateways must do that.
+     * See {@code SessionTest#subscribersReadAMessageFromTheBrokerIfItMayAnswerACommand}.
      */
     void publish(Packet.Publish packet) {
         Duration sinceDelivery = delivery.takeSentForeign();
@@ -238,7 +249,8 @@ final class Session {
         LightQueues queues = node.ports().queues();
         QueueName directQueue = queues.peerQueueOf(client().id());
         MessageHold hold = ownership.slot().hold;
-        // A SUBSCRIBE may be waiting for the will: see awaitsWill.
+        // A SUBSCRIBE may be waiting for the will: see awaitsWill. No request ends with the hold, so nothing else would
+        // let that SUBSCRIBE go on. (WillOrderTest#aClientThatSubscribesAfterATakeoverDoesNotGetItsOldWill)
         if (hold != null) {
             CompletionStage<Void> unused = hold.released.thenRun(() -> connection.execute(onFinished));
         }
@@ -248,7 +260,10 @@ final class Session {
             return;
         }
         SessionState state = owned.claimed().state().after(owned.unwritten());
-        if (!state.positions().containsKey(directQueue)) { // a plug-in may not store it with the claim
+        // The store of a plug-in may not keep the start of the direct queue with the claim. The next connection would
+        // then start that queue at its own CONNECT, and miss the direct messages of the absence.
+        // (SessionTest#storesTheStartOfTheDirectQueueIfTheClaimHasNot)
+        if (!state.positions().containsKey(directQueue)) {
             writer.queueStarted(directQueue, now);
         }
         startTimeout = connection.schedule(
@@ -300,7 +315,7 @@ final class Session {
     private void continueStored(SessionState state, StartPoint now, PacketProperties answer, StartListener listener) {
         LightQueues queues = node.ports().queues();
         // An operator has prepared this session. The client has never had it, so its CONNACK must not report a present
-        // session.
+        // session. (SessionTest#aSessionThatAnOperatorHasPreparedIsNotPresentAtItsFirstConnect)
         boolean isKnownToClient = !SessionField.NEVER_CONNECTED.isIn(state);
         if (!isKnownToClient) {
             writer.add(SessionField.NEVER_CONNECTED.removal());
@@ -371,15 +386,23 @@ final class Session {
         });
     }
 
-    /** Precedes the CONNACK, so that a client that counts as connected gets all messages. */
+    /**
+     * Precedes the CONNACK, so that a client that counts as connected gets all messages.
+     * See {@code AutoSubscribeTest#theConnAckWaitsForTheSubscriptions}.
+     */
     private void subscribeAutomatically(SessionState stored, Runnable then) {
         List<Subscription> missing = node.autoSubscriptions().of(client().person());
+        // The client may have subscribed to the same filter itself, and its QoS and options must stay.
+        // (AutoSubscribeTest#aStoredSubscriptionKeepsItsQos)
         missing.removeIf(each -> stored.subscriptions().containsKey(each.filter()));
         if (missing.isEmpty()) {
             then.run();
             return;
         }
         subscribes.subscribeForServer(missing, answer -> {
+            // The brokers have refused a subscription. The client gets no SUBACK, so it would stay connected without
+            // its messages, and never learn of that.
+            // (AutoSubscribeTest#refusesTheClientIfTheBrokersRefuseASubscription)
             if (answer.codes().contains(ReasonCode.UNSPECIFIED_ERROR)) {
                 refuse("it cannot get the subscriptions of autoSubscribe");
             } else {
@@ -388,7 +411,13 @@ final class Session {
         });
     }
 
-    /** See {@link SubscriptionEditor}. An existing subscription keeps its options. */
+    /**
+     * See {@link SubscriptionEditor}. An existing subscription keeps its options.
+     *
+     * <p>A session that is being parked has sent its last changes, so the next gateway would not know of the
+     * subscription. The operator is told to try again, as for the end of a subscription.
+     * See {@code SessionTest#anOperatorCannotChangeASessionThatIsBeingParked}.
+     */
     CompletionStage<Void> subscribeForOperator(TopicFilter filter, Qos qos) {
         if (isParking()) {
             return CompletableFuture.failedStage(notConnected(client().id()));
@@ -472,6 +501,8 @@ final class Session {
             Set<TopicFilter> routed) {
         QueueName directQueue = node.ports().queues().peerQueueOf(client().id());
         publishes.resume(state);
+        // To give up a PUBREL, the session stores fields that a gateway of an earlier release would not understand.
+        // (RepeatedReleasesTest#nothingIsStoredThatAnEarlierReleaseDoesNotKnow)
         if (writer.isStored() && node.formats().hasRetiredIds()) {
             delivery.resumeReleases(state);
         }
@@ -499,6 +530,7 @@ final class Session {
 
     private void refuse(String why) {
         // The gateway is to blame, so the client's next attempts must not get it banned.
+        // (RejectedConnectTest#doesNotCountConnectsWhoseSessionCouldNotBeResumed)
         node.connectionLimiter().forgive(client().id());
         connection.send(new ConnAck(ReturnCode.SERVER_UNAVAILABLE));
         connection.close(DisconnectReason.UNAVAILABLE, why);
@@ -553,6 +585,9 @@ final class Session {
         if (hasLeft) {
             publishes.clientLeft();
         }
+        // A large SUBSCRIBE or UNSUBSCRIBE takes effect in slices. Many clients do not repeat it if their session is
+        // present, so the slices that have not begun are stored too.
+        // (ManySubscriptionsTest#aTakeoverKeepsTheSlicesThatHaveNotBegun)
         if (writer.isStored()) {
             subscribes.notBegun().forEach(subscriptions::subscribeAtEnd);
             if (unsubscribes != null) {
@@ -569,8 +604,13 @@ final class Session {
                 publish(publish);
                 hasPublished = true;
             } else if (input instanceof Packet.Ack pubRel && hasLeft) {
+                // A client that has left may never repeat its PUBREL, and the packet id would stay in use.
+                // (SessionTest#aPubRelThatWaitsFreesItsPacketIdWhenTheClientLeaves)
                 publishes.onPubRelAtEnd(pubRel.packetId());
             } else if (input instanceof Packet.Subscribe subscribe && writer.isStored()) {
+                // A client may not repeat a waiting SUBSCRIBE or UNSUBSCRIBE either, so the stored session gets it
+                // without an answer. (PacketOrderTest#packetsBeforeADisconnectTakeEffectIfTheClientReturnsAtOnce)
+                // (PacketOrderTest#packetsBeforeABrokenConnectionTakeEffectBeforeTheWill)
                 subscriptions.subscribeAtEnd(subscribe);
             } else if (input instanceof Packet.Unsubscribe unsubscribe && writer.isStored()) {
                 subscriptions.unsubscribe(unsubscribe.filters());
@@ -580,6 +620,7 @@ final class Session {
         // Unfinished subscriptions usually start at the ends of the logs that the brokers report after this call: see
         // withStartPoints. If messages were published above, they and their answers may be stored before these ends,
         // and the subscriptions would miss them. So the subscriptions keep the older ends that this gateway knows.
+        // (SessionTest#anUnfinishedSubscriptionGetsTheAnswerToAMessageBehindIt)
         unstarted = filters.isEmpty() || hasPublished ? null : filters;
     }
 
@@ -594,7 +635,7 @@ final class Session {
         // A program may connect for each message and close without DISCONNECT. That is not flapping.
         // (RejectedConnectTest#doesNotBanAProgramThatConnectsForEachMessage)
         if (reason == DisconnectReason.CONNECTION_LOST && publishes.rate() != null) {
-            node.connectionLimiter().forgive(client().id()); // a program may connect for each message
+            node.connectionLimiter().forgive(client().id());
         }
         try {
             // The client's next claim may reach the metadata before our release, and make the will due.
@@ -606,7 +647,9 @@ final class Session {
                 events.disconnected(reason, detail, subscriptions.all());
             }
         } finally { // plug-ins may throw anything
-            // A claim that is lost cannot be ended, even if the client has sent DISCONNECT.
+            // A DISCONNECT was read, but a takeover or the end of the lease came before it took effect. The claim is
+            // lost then, and cannot be ended as after a DISCONNECT.
+            // (SessionTest#aDisconnectThatATakeoverHasOvertakenSendsNoRelease)
             release(cause.isClaimLost() ? cause : reason, newExpirySeconds);
         }
     }
@@ -648,6 +691,7 @@ final class Session {
     /**
      * The client was sent offered messages whose log positions are not known yet. The claim ends when the session has
      * these positions. Otherwise the next connection would find the messages in its queues, and send them again.
+     * See {@code OfferedCommandTest#theNextConnectionDoesNotGetTheCommandAgain}.
      */
     private void withPlaces(List<SessionChange> changes, Consumer<List<SessionChange>> then) {
         if (!delivery.awaitsPlaces()) {
@@ -697,6 +741,11 @@ final class Session {
                                         .toList())));
     }
 
+    /**
+     * A broker that has not reported its end in time keeps the older end that this gateway knows: the client may get
+     * older messages, but misses none.
+     * See {@code SessionTest#anUnfinishedSubscriptionKeepsItsOlderStartAtASilentBroker}.
+     */
     private static SessionChange startAt(SessionChange.Subscribed added, StartPoint ends) {
         StartPoint from = added.from();
         for (String broker : ends.marks().keySet()) {

@@ -256,7 +256,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     /**
      * Sends the answers that {@link FirstAnswers} holds. Also needed before the connection ends or moves, or they would
-     * be lost.
+     * be lost. See {@code FirstAnswersTest#theyAreSentBeforeTheConnectionEnds}.
      */
     void releaseAnswers() {
         FirstAnswers held = firstAnswers;
@@ -309,12 +309,14 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
      * The client has sent DISCONNECT, or its input has ended. Some clients close the connection whenever they get a
      * repeated PUBREL, and the delivery counts these ends to give that PUBREL up. An end that was sent before the
      * CONNACK does not count, because no packet of the gateway can have caused it.
+     * See {@code RepeatedReleasesTest#aClientThatLeftBeforeItsConnAckHasNotClosedAtAPubRel}.
      */
     private void noteEndOfInput() {
         if (isPastEarlyInput
                 && phase == Phase.READING
                 && session.delivery.inputEnded(inbound.isBroken(), Duration.ofSeconds(client.keepAliveSeconds()))) {
             // Such a client reconnects quickly, and a ban for flapping would lock it out.
+            // (RejectedConnectTest#doesNotBanAClientThatClosesAtEachRepeatedPubRel)
             node.connectionLimiter().forgive(client.id());
         }
     }
@@ -331,6 +333,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     /**
      * Before the CONNACK, the subscriptions are being resumed, and some were checked against the old rules. So the
      * check waits for {@link #started}, which sees all of them.
+     * See {@code SessionHandlerTest#checksTheSubscriptionsAgainIfTheRulesChangeBeforeTheConnAck}.
      */
     private void rulesChanged() {
         mustRecheck = !session.isAccepted();
@@ -349,9 +352,13 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         return node.permissions().withRightToReply(message);
     }
 
-    /** Closes the connection when the client's credentials expire; never if the time is null. */
+    /**
+     * Closes the connection when the client's credentials expire; never if the time is null. The time comes from a
+     * token or a plug-in, and may be too far away for a delay in nanoseconds, in either direction.
+     * See {@code CredentialExpiryTest#acceptsAnyFutureExpiryDate}.
+     * See {@code CredentialExpiryTest#treatsTheEarliestDateAsExpired}.
+     */
     private void closeAt(@Nullable Instant until) {
-
         Timers.cancel(credentialsTimer);
         if (until != null && !hasEnded()) {
             Instant now = node.host().instant();
@@ -451,6 +458,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             }
             case PUBREL, SUBSCRIBE, UNSUBSCRIBE, PINGREQ, AUTH -> order.add(packet);
             // Acknowledgements take effect at once: a waiting packet may need the room in the window that they free.
+            // (PacketOrderTest#pingsAndAcknowledgementsDoNotWaitForASlowSubscribe)
             case PUBACK ->
                 session.acks().onPubAck(((Packet.Ack) packet).packetId(), ((Packet.Ack) packet).reasonCode());
             case PUBREC ->
@@ -487,7 +495,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         if (reason == DisconnectReason.DISCONNECT && mayCloseAtOnce()) {
             close(reason, "");
         } else {
-            closeWhenIdle(reason); // a will follows the messages
+            // The messages that are being stored finish first. A will must follow them, and the end of a stored session
+            // would withdraw those of QoS 2. (PacketOrderTest#packetsBeforeADisconnectTakeEffect)
+            closeWhenIdle(reason);
         }
     }
 
@@ -517,6 +527,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         DisconnectReason reason = disconnects.onDisconnect(packet);
         leaving = reason;
         // From now on, the client repeats no message. A takeover must not withdraw those that wait.
+        // (PacketOrderTest#messagesBeforeADisconnectThatEndsTheSessionAreStoredIfTheClientReturnsAtOnce)
         if (disconnects.endsSession()) {
             ownership.slot().permit.sessionEnds();
         }
@@ -562,6 +573,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             // The client will not read further messages, so its groups give them to other members.
             // (PacketOrderTest#aWorkerGetsNoJobsWhileItsDisconnectWaits)
             session.subscriptions.stopShared();
+            // The client may connect again at once, and its next claim would fence the retained messages that still
+            // wait. (PacketOrderTest#aRetainedMessageBehindASubscribeIsKeptIfTheClientReturnsAtOnce)
             session.retainAhead(order.waitingPublishes());
             order.add(kind, close);
         }
@@ -572,7 +585,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         if (!hasEnded()) {
             node.meters().violated(fault, client.id().value(), client.person().address());
             String detail = fault.kind().tag() + ": " + fault.detail();
-            // A DISCONNECT must not precede the CONNACK [MQTT5-3.14.0-1].
+            // TLS or WebSocket can report a fault while the session starts. A DISCONNECT must not precede the CONNACK
+            // [MQTT5-3.14.0-1]. (SessionHandlerTest#sendsNoDisconnectBeforeTheConnAck_MQTT5_3_14_0_1)
             if (session.isAccepted()) {
                 disconnects.tell(fault.kind().reasonCode(), detail);
             }
@@ -608,8 +622,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             unflushed = true;
             loop.flushes().add(this);
         }
-        // A client that sends requests and reads no answers would fill the memory, so the gateway stops reading. After
-        // a failed write, the buffer is null, and the rest of the input must still be read.
+        // A client that sends requests and reads no answers would fill the memory, so the gateway stops reading.
+        // (SessionHandlerTest#doesNotReadAClientUntilItReadsItsAnswers)
+        // After a failed write, the buffer is null, and the rest of the input must still be read.
         if (!channel.isWritable() && channel.unsafe().outboundBuffer() != null) {
             unreadAnswers += memory;
             if (unreadAnswers > 2L * channel.config().getWriteBufferHighWaterMark()) {
@@ -694,7 +709,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void closeAfterAcks(DisconnectReason reason, String detail) {
-        // This method is called again when the metadata knows that the will must wait.
+        // A stop first tells the metadata that the will must wait: see DrainedWill. This method is called again then.
+        // (DrainedWillTest#closesWhenTheDelayIsStoredAndPublishesTheWillAfterIt)
         if (reason == DisconnectReason.SHUTDOWN
                 && phase == Phase.READING
                 && ownership.delayWillBefore(() -> closeAfterAcks(reason, detail))) {
@@ -703,7 +719,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         Runnable close =
                 reason == DisconnectReason.SHUTDOWN ? () -> closeWhenIdle(reason) : () -> close(reason, detail);
         // No acknowledgement can come before the CONNACK or after the end of the input, and a parked session takes
-        // none.
+        // none. (SessionHandlerTest#doesNotWaitForAcksThatItCannotTake)
         if (!session.isAccepted() || hasInputEnded() || session.isParking()) {
             close.run();
         } else if (lastAcks == null || (lastAcks.reason == DisconnectReason.SHUTDOWN && reason != lastAcks.reason)) {
@@ -734,7 +750,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     /**
      * Makes the channel unwritable for deliveries, which would only add acknowledgements to wait for. Answers are still
-     * sent.
+     * sent. See {@code SessionHandlerTest#sendsNoMessagesWhileItWaitsForTheLastAcks}.
      */
     private void stopDeliveries() {
         releaseAnswers();
@@ -784,13 +800,19 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         } else if (event == ChannelInputShutdownEvent.INSTANCE && channel instanceof FrontConnection) {
             noteEndOfInput();
             // Not through BrokenLinks: during that wait, a drain could move a connection whose client has gone.
+            // (BrokenLinksTest#aConnectionAtAFrontDoesNotWaitBehindThem)
             endInput(DisconnectReason.CONNECTION_LOST);
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
             noteEndOfInput();
+            // The session ends later, behind other broken links and its own requests. The time of its will is now, or
+            // the will could replace a message that was retained in between.
+            // (WillPublisherTest#theTimeOfAWillIsTheEndOfTheInputAndNotOfTheLastRequest)
             ownership.noteClosed();
             loop.brokenLinks()
                     .notice(() -> PortCall.run(() -> endInput(DisconnectReason.CONNECTION_LOST), ownership.owner()));
-        } else if (event == ChannelOutputShutdownEvent.INSTANCE) { // a write has failed: read up to the end
+        } else if (event == ChannelOutputShutdownEvent.INSTANCE) {
+            // A write has failed, so the client will never read its answers. The rest of its input may have a
+            // DISCONNECT, and must be read. (SessionHandlerTest#readsTheWaitingDisconnectAfterAFailedWrite)
             inbound.release(HoldReason.UNREAD);
             session.delivery.blocked();
         } else if (event instanceof LinkActivity activity) { // from a front, or from the output
@@ -884,7 +906,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     private void closeChannel() {
         channel.flush(); // the last answers
         // Closing a socket with unread data resets the connection, and the client would lose the DISCONNECT with the
-        // reason.
+        // reason. (PipelinedPacketsTest#aClientOverTheReceiveMaximumCanGoOnWritingAndReadsTheReason)
         if (isFlooding) {
             LingeringClose.close(channel, node.settings().connectTimeout());
         } else {

@@ -147,9 +147,12 @@ public final class Takeovers implements RouteListener {
         // (TakeoverTest#keepsItsClientsIfAnotherNodeDoesNotKnowOfItsNewLease)
         boolean endsAll = asked.epoch() == LEASE_ENDED && !nodes.isLeaseSure();
         Claim claim = endsAll ? new Claim(asked.client(), Long.MAX_VALUE) : asked;
+        // An older connection may be moving to this gateway, with a DISCONNECT among its unread packets. Closing it
+        // before its arrival would publish its will. (MoveTest#aTakeoverThatIsFasterThanTheArrivalSeesTheDisconnect)
         CompletionStage<Void> closed =
                 registry.afterArrival(claim.client()).thenCompose(arrived -> registry.disconnectOlder(claim, node));
         // Without a lease, our own pending claims for the client may get no answer, so we do not wait for them.
+        // (TakeoversTest#aGatewayWithoutALeaseAnswersWhileItsOwnClaimHasNoAnswer)
         CompletionStage<LastChanges> kept = endsAll ? unwritten.knownBefore(claim) : unwritten.before(claim);
         return awaitBriefly(closed, asked)
                 .thenCompose(isHeld -> isHeld
@@ -196,6 +199,8 @@ public final class Takeovers implements RouteListener {
         changesLost.increment();
         // The answer is too large for a frame. The client has no SUBACK or UNSUBACK for unwritten changes of
         // subscriptions, so these are left out first. If the rest is too large as well, the client gets messages again.
+        // (TakeoversTest#anAnswerThatIsTooLargeKeepsTheProgress)
+        // (TakeoversTest#anAnswerWhoseProgressIsTooLargeHasNoChanges)
         List<SessionChange> progress = last.changes().stream()
                 .filter(each ->
                         !(each instanceof SessionChange.Subscribed || each instanceof SessionChange.Unsubscribed))
@@ -232,6 +237,7 @@ public final class Takeovers implements RouteListener {
         return host.within(patience, slot.asked)
                 .thenCompose(next -> {
                     // The next connection is at this gateway, and gets the end from UnwrittenChanges.
+                    // (PacketOrderTest#messagesBeforeADisconnectThatEndsTheSessionAreStoredIfTheClientReturnsAtOnce)
                     if (next.node().isEmpty()) {
                         return CompletableFuture.completedStage(true);
                     }
@@ -318,6 +324,7 @@ public final class Takeovers implements RouteListener {
 
     /**
      * Writes the last changes of a gateway without a lease. The store ignores them if the client has had a later claim.
+     * See {@code TakeoversTest#writesTheChangesOfAGatewayWithoutALeaseBeforeItsOwnClaim}.
      */
     private CompletionStage<Void> releaseFor(String node, ClientId client) {
         return host.within(LONGEST_WAIT_FOR_CHANGES, askToRelease(node, new Claim(client, LEASE_ENDED)))
@@ -401,7 +408,11 @@ public final class Takeovers implements RouteListener {
         return done.thenCompose(answer -> LastChanges.asksAgain(answer) ? awaitRelease(node, claimed, loop) : done);
     }
 
-    /** The changes that the previous node has left in the store. Fails with RETRY while they may still come. */
+    /**
+     * The changes that the previous node has left in the store. Two gateways may reach the metadata, but not each
+     * other. Without these changes, the client would get acknowledged messages again. Fails with RETRY while they may
+     * still come. See {@code TakeoversTest#waitsForTheChangesThatAnUnreachableGatewayLeavesInTheMetadata}.
+     */
     private CompletionStage<LastChanges> findLateEnd(Claimed claimed) {
         if (!claimed.isPresent() || !sessions.keepsLateEnds()) {
             return CompletableFuture.completedStage(LastChanges.NONE);
@@ -423,7 +434,9 @@ public final class Takeovers implements RouteListener {
     }
 
     /**
-     * Runs the task when each gateway with a lease knows our claim; never with a store that does not announce claims.
+     * Runs the task when each gateway with a lease knows our claim. It never runs with a store that does not announce
+     * claims: the old connection may stay open then, so we wait for the answer or for the end of the lease.
+     * See {@code TakeoversTest#waitsForTheLeaseOfAnUnreachableGatewayIfTheStoreAnnouncesNoClaims}.
      */
     private void whenClaimIsKnown(Retry retry, Runnable task) {
         if (sessions.announcesClaims()) {
@@ -443,6 +456,10 @@ public final class Takeovers implements RouteListener {
         return Stages.invoke(() -> peers.ask(node, Service.TAKEOVER, encode(claim)));
     }
 
+    /**
+     * An answer that cannot be read still shows that the old connection is closed, so the client gets in without the
+     * changes. See {@code TakeoversTest#anAnswerThatCannotBeReadDoesNotKeepTheClientOut}.
+     */
     private LastChanges readAnswer(@Nullable Payload answer) {
         if (answer == null) {
             unanswered.increment();
@@ -465,8 +482,10 @@ public final class Takeovers implements RouteListener {
      * @return completes on any thread; never fails
      */
     CompletionStage<List<SessionChange>> inherited(Claimed claimed, CompletionStage<LastChanges> elsewhere) {
-        // A new session inherits nothing, and a claim that has ended before ours has written all its changes. Changes
-        // that this gateway still keeps are older then.
+        // A new session inherits nothing, or it would get the subscriptions and messages of the session that it
+        // replaces. (TakeoversTest#aNewSessionInheritsNothingFromTheClaimThatItHasFenced)
+        // A claim that has ended before ours has written all its changes. Changes that this gateway still keeps are
+        // older then, and not worth a wait. (TakeoversTest#aClaimThatHasFencedNoneDoesNotWaitForChanges)
         if (!claimed.isPresent() || claimed.fencedEpoch() == 0) {
             return CompletableFuture.completedStage(List.of());
         }
@@ -484,6 +503,11 @@ public final class Takeovers implements RouteListener {
     /**
      * The epoch of the claim whose changes the new connection may apply. If the store does not name it, only a
      * connection that is still open here is known to be the client's last connection.
+     * See {@code TakeoverTest#inheritsFromAnOpenConnectionIfTheStoreDoesNotNameTheFencedClaim}.
+     *
+     * <p>After a closed connection, the client may have been at another gateway, and the old changes would undo its
+     * progress there.
+     * See {@code TakeoversTest#inheritsNothingFromAClosedConnectionIfTheStoreDoesNotNameTheFencedClaim}.
      */
     private long fencedEpoch(Claimed claimed) {
         if (claimed.fencedEpoch() != Claimed.UNKNOWN) {

@@ -55,10 +55,18 @@ final class WillFence {
         if (loop.isShuttingDown()) {
             return;
         }
+        // The answer to a takeover may report the DISCONNECT of an earlier claim after that of a later claim. The later
+        // claim stays, or its will would be published.
+        // (WillFenceTest#anEarlierClaimDoesNotDisplaceTheDisconnectOfALaterClaim)
         discarded.merge(claim.client(), claim.epoch(), Math::max);
         Runnable forget = () -> discarded.remove(claim.client(), claim.epoch());
         boolean isFenced = store.isFencing();
         CompletionStage<Void> stored = Retry.on(loop, pauses).run(failures -> store.discard(claim));
+        // A fencing store answers all later questions itself.
+        // (WillFenceTest#forgetsADisconnectWhenAFencingStoreKnowsIt)
+        // Without fencing, the client's next claim may have got the will just before the end of this claim, and its
+        // gateway has yet to ask. So this node remembers the DISCONNECT beyond that end.
+        // (WillFenceTest#remembersADisconnectBeyondTheEndOfItsClaimWithoutFencing)
         CompletionStage<Void> unused = isFenced
                 ? stored.thenRun(forget)
                 : ended.thenRun(() -> {
@@ -67,8 +75,9 @@ final class WillFence {
     }
 
     /**
-     * Without fencing, a {@link #discard} leaves a will that was due already. The client's next gateway may not reach
-     * this one.
+     * Without fencing, a {@link #discard} leaves a will that the client's next claim has made due already. The next
+     * gateway may not reach this gateway, and would publish the will. So the due will is deleted when the claim has
+     * ended. See {@code DiscardedWillTest#theMetadataTellsOfADisconnectIfTheGatewaysAreApart}.
      */
     void claimEnded(Claim claim, EventExecutor loop) {
         if (isDiscarded(claim) && !store.isFencing()) {
@@ -86,8 +95,10 @@ final class WillFence {
     }
 
     /**
-     * For a claim that one of this node has ended. Without fencing, a discarded will is due until it is reported as
-     * stored.
+     * Whether the will of a claim is due here, after a claim of this node has ended that claim. Without fencing, a
+     * discarded will still counts as due: {@link WillPublisher} must report it without storing it, or it would stay in
+     * the store and be published later.
+     * See {@code PluginStoresTest#discardsTheWillIfTheNextClaimOvertakesTheDisconnect}.
      */
     CompletionStage<Boolean> isDueAfterTakeover(Claim ended) {
         if (isDiscarded(ended)) {
@@ -96,7 +107,11 @@ final class WillFence {
         return store.isFencing() ? store.isDueHere(ended) : store.isDueAfterTakeover(ended);
     }
 
-    /** Asks whether a will that is due now is still due here. Without fencing, a question costs a log entry. */
+    /**
+     * Returns the question whether a will that is due now is still due here. Without fencing, a question costs a log
+     * entry, and only the loss of the lease gives the will to another node. So the store is asked only after such a
+     * loss. See {@code WillFenceTest#asksAStoreWithoutFencingOnlyAfterALostLease}.
+     */
     Supplier<CompletionStage<Boolean>> staysDue(Claim ended) {
         int losses = leaseLosses.get();
         return () -> store.isFencing() || leaseLosses.get() != losses
@@ -104,15 +119,20 @@ final class WillFence {
                 : CompletableFuture.completedStage(true);
     }
 
-    /** Whether the node is sure of the lease that it has now. */
+    /**
+     * Whether the node is sure of the lease that it has now. A new lease does not count, because the wills of the lost
+     * lease may have passed to another node.
+     * See {@code WillOrderTest#searchesForTheWillOfADeadNodeIfTheLeaseWasLostWhileTheFirstAttemptWaited}.
+     */
     BooleanSupplier presentLease() {
         int losses = leaseLosses.get();
         return () -> nodes.isLeaseSure() && leaseLosses.get() == losses;
     }
 
     /**
-     * The permit for an attempt that begins now. Without fencing, one that begins in doubt lasts until the lease is
-     * lost.
+     * The permit for an attempt that begins now. With fencing, an attempt needs a sure lease. Without fencing, an
+     * attempt may begin while the lease is in doubt, and then lasts until the lease is lost.
+     * See {@code WillFenceTest#anAttemptMayBeginInDoubtOnlyWithoutFencing}.
      */
     BooleanSupplier permit() {
         int losses = leaseLosses.get();

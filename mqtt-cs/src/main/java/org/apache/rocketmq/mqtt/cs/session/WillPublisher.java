@@ -40,9 +40,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes wills: of connections that end here without DISCONNECT, and of dead nodes. Each will is stored under its
- * own key, so it is published once, however many nodes try. It stays due to a node until the node has reported that it
- * is stored. Safe for any thread.
+ * Publishes wills. The metadata makes a will <em>due</em> to one node, which stores the will at a broker and then
+ * reports that. If the node loses its lease before the report, the will becomes due to another node. Each will is
+ * stored under its own key, and an attempt that may not be the first searches for that key. So a will is published
+ * once, however many nodes try.
+ *
+ * <p>A will comes here in one of three ways: its connection has ended here ({@link #publishEnded}), a claim of this
+ * node has ended its connection ({@link #publishOvertaken}), or the metadata reports it, after a delay or the death of
+ * a node ({@link #publishDue}). The {@link WillFence} decides whether this node may still store the will. Safe for any
+ * thread.
  */
 public final class WillPublisher {
 
@@ -106,7 +112,12 @@ public final class WillPublisher {
     }
 
     /**
-     * Publishes the will of a connection that is taken over.
+     * Publishes the will of a connection that is taken over. The claim has made the will due, but the old connection
+     * may still read a DISCONNECT [MQTT-3.14.4-3]. So nothing is decided before that connection is closed.
+     * See {@code DiscardedWillTest#aDisconnectBehindTheLastAcksDiscardsTheWillIfTheNextConnectionHasEnded}.
+     *
+     * <p>The old gateway may have told only the metadata of a DISCONNECT, so the metadata is asked then.
+     * See {@code FencedWillTest#takeoverPublishesNoWillThatAnotherGatewayHasDiscarded}.
      *
      * @param closed completes when the connection is closed; until then it may discard the will. Never fails
      * @return completes when the will is on its way to the store, or is not published here
@@ -122,7 +133,12 @@ public final class WillPublisher {
         return isDue.thenApply(here -> null);
     }
 
-    /** The store does not know the messages that the will's connection still holds. */
+    /**
+     * The will's connection may still hold messages that wait for an even earlier will. The store does not know these
+     * messages, and the takeover waits for them only briefly. Without this wait, subscribers would get them after the
+     * will, and take the device for online.
+     * See {@code WillOrderTest#theWillOfAReplacedConnectionFollowsMessagesThatAreHeldLongerThanTheTakeover}.
+     */
     private CompletionStage<Boolean> storeAfterHeld(DueWill will, EventExecutor loop) {
         ClientId client = will.claim().client();
         List<CompletionStage<Void>> holds =
@@ -137,8 +153,12 @@ public final class WillPublisher {
     }
 
     private CompletionStage<Boolean> storeEnded(DueWill will, Origin origin, EventExecutor loop) {
-        boolean mayBeStored = !nodes.isLeaseSure(); // with a valid lease, no other node can have published it
+        // With a sure lease, no other node can have got the will, so the first attempt needs no search. Otherwise the
+        // metadata may have given the will to another node, which has stored it.
+        // (WillPublisherTest#searchesForTheWillOfItsOwnClientOnlyWithoutASureLease)
+        boolean mayBeStored = !nodes.isLeaseSure();
         // A burst has no order, so a will that must follow messages goes alone.
+        // (WillPublisherTest#aWillJoinsABurstOnlyIfItFollowsNoUnfinishedMessage)
         boolean mayJoinBurst = !mayBeStored
                 && registry.lastMessagesOf(will.claim().client())
                         .toCompletableFuture()
@@ -146,12 +166,18 @@ public final class WillPublisher {
         return store(
                 will,
                 origin,
+                // A failed attempt may have stored the will nevertheless, so each later attempt searches.
+                // (WillPublisherTest#aWillIsStoredOnceIfTheAnswerOfTheBrokerIsLost)
                 failures ->
                         mayJoinBurst && failures == 0 ? firstAttempt(will) : attempt(will, mayBeStored || failures > 0),
                 loop);
     }
 
-    /** Publishes a will that another node may have published, unless the metadata knows better. */
+    /**
+     * Publishes a will that the metadata reports. Another node may have stored the will before it died, so the attempt
+     * searches first. A dead node leaves thousands of wills, so the search is skipped if the metadata knows that no
+     * node has tried. See {@code WillOrderTest#searchesForTheWillOfADeadNodeOnlyIfAnotherMayHaveStoredIt}.
+     */
     void publishDue(DueWill will, EventExecutor loop) {
         boolean isFirst = due.takeFirstAttempt(will);
         CompletionStage<Void> unused = publish(
@@ -164,12 +190,19 @@ public final class WillPublisher {
                 loop);
     }
 
-    /** Completes when the will is stored, or can never be, and that is reported. Concurrent calls share one attempt. */
+    /**
+     * Completes when the will is stored, or can never be, and that is reported. A will can come here twice, because it
+     * stays due until the report. Two attempts at the same time could both find nothing and both store the will, so
+     * concurrent calls share one attempt.
+     * See {@code WillPublisherTest#aWillThatIsReportedWhileItIsBeingStoredGetsNoSecondAttempt}.
+     */
     private CompletionStage<Void> publish(
             DueWill will, Supplier<CompletionStage<Boolean>> storing, EventExecutor loop) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         Publishing own = new Publishing(new CompletableFuture<>(), done);
-        // before other threads see the will in the next map
+        // The messages of the client's next connection wait for this entry: see stored.
+        // (WillOrderTest#messagesWaitForTheWillOfTheLastConnectionHoweverLongItTakes)
+        // It comes first, so that a thread which finds the will in the map below finds the entry too.
         addUnstored(will.claim().client(), own.isOwn.thenAccept(any -> {}));
         Publishing other = publishing.putIfAbsent(will.claim(), own);
         if (other != null) {
@@ -181,7 +214,10 @@ public final class WillPublisher {
                         "will of " + will.claim().client(),
                         () -> Stages.invoke(storing)
                                 .whenComplete((isOwn, fault) -> own.isOwn.complete(fault == null && isOwn))
-                                // otherwise it would be published again after the death of this node
+                                // Without the report, the will would stay due, and pass to another node after the death
+                                // of this node. (SessionHandlerTest#retriesUntilTheWillIsReported)
+                                // But a report would also delete a will that another node has yet to store.
+                                // (WillPublisherTest#aWillThatHasFailedIsOfferedToTheClientsGatewayAndStaysDueThere)
                                 .thenCompose(isOwn -> isOwn
                                         ? Retry.on(loop, PAUSES).run(failures -> due.published(will))
                                         : CompletableFuture.completedStage(null)))
@@ -199,8 +235,12 @@ public final class WillPublisher {
     }
 
     /**
-     * Completes, on any thread, when no will of the client is being stored here, and the given ones are stored or discarded
-     * by any node. Never fails.
+     * Completes, on any thread, when no will of the client is being stored here, and the given wills are stored or
+     * discarded by any node. Never fails.
+     *
+     * <p>A will may be due to another node, or pass to one while this node tries. The client's new messages would
+     * overtake that will, so we wait until the metadata has its report.
+     * See {@code WillPublisherTest#messagesWaitForAWillThatAnotherGatewayStores}.
      *
      * @param epochs of the claims whose wills were due at the client's latest claim
      */
@@ -219,7 +259,11 @@ public final class WillPublisher {
         return all;
     }
 
-    /** A will that waits for a burst is not asked for its permission, so the node may have a new lease by then. */
+    /**
+     * An attempt without a search, which may wait for a burst. Meanwhile the node can lose its lease and get a new
+     * lease, and another node can store the will. So the attempt is bound to the present lease.
+     * See {@code WillOrderTest#searchesForTheWillOfADeadNodeIfTheLeaseWasLostWhileTheFirstAttemptWaited}.
+     */
     private Attempt firstAttempt(DueWill will) {
         return new FirstWillAttempt(will.key(), pauses.now(), fence.presentLease());
     }
@@ -234,6 +278,9 @@ public final class WillPublisher {
      */
     private CompletionStage<Boolean> store(
             DueWill will, Origin origin, IntFunction<Attempt> attempts, EventExecutor loop) {
+        // The client has sent DISCONNECT, but its next claim has reached the metadata first, and made the will due. The
+        // will is only reported, so that no other node publishes it [MQTT-3.14.4-3].
+        // (DiscardedWillTest#aDisconnectThatIsReadAfterTheNextClaimDiscardsTheWill)
         if (fence.isDiscarded(will.claim())) {
             return CompletableFuture.completedStage(true);
         }
@@ -245,7 +292,9 @@ public final class WillPublisher {
                         : repeats.run(
                                 firstLevelOf(message.topic()),
                                 loop,
-                                // A client may have left this node because it cannot reach a broker.
+                                // The client may have left this node because it cannot reach a broker. Its messages at
+                                // the next node wait for the will, so that node gets the will.
+                                // (WillPublisherTest#aWillThatHasFailedIsOfferedToTheClientsGatewayAndStaysDueThere)
                                 () -> due.offerToClientsNode(will.claim())
                                         .thenCompose(offered ->
                                                 storeIfDue(will, origin, message, attempts.apply(failures), staysDue))))
@@ -253,6 +302,8 @@ public final class WillPublisher {
                     if (GatewayException.of(fault).category() == Category.RETRY) {
                         return CompletableFuture.failedStage(fault); // this node stops, and another one publishes it
                     }
+                    // No attempt can succeed. The will is reported as stored, or it would stay due for ever.
+                    // (WillPublisherTest#aWillThatTheBrokerRefusesIsGivenUp)
                     refused.increment();
                     LOG.warn(
                             "will={} topic={} cannot be stored",
@@ -273,6 +324,8 @@ public final class WillPublisher {
             Message message,
             Attempt attempt,
             Supplier<CompletionStage<Boolean>> staysDue) {
+        // Since the last attempt, the will may have been discarded, or have passed to another node. Two nodes could
+        // both find nothing and both store it. (FencedWillTest#doesNotRepeatAWillThatHasPassedToAnotherGateway)
         CompletionStage<Boolean> isDue =
                 attempt.mayBeStored() ? staysDue.get() : CompletableFuture.completedStage(true);
         return isDue.thenCompose(
@@ -284,11 +337,19 @@ public final class WillPublisher {
                 .thenCompose(done -> isDue);
     }
 
+    /**
+     * The rules or the user may have changed since the CONNECT, when the will was checked.
+     * See {@code PermissionTest#dropsAWillThatIsNoLongerAllowed}.
+     */
     private CompletionStage<Boolean> isAllowed(@Nullable Person author, Message message) {
         return author == null ? CompletableFuture.completedStage(true) : rights.mayPublishWill(author, message);
     }
 
-    /** An attempt has lost its permission. The next one searches for the will. */
+    /**
+     * The lease has come into doubt during an attempt, so the store has not sent the will. That is no refusal, which
+     * would give the will up. The next attempt asks whether the will is still due here, and searches for it.
+     * See {@code WillOrderTest#searchesForTheWillOfADeadNodeIfTheLeaseIsInDoubtDuringTheFirstAttempt}.
+     */
     private static CompletionStage<Void> retryIfUnwanted(Throwable fault) {
         return CompletableFuture.failedStage(
                 GatewayException.of(fault).category() == Category.UNWANTED

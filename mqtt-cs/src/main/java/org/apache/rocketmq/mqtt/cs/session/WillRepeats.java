@@ -14,9 +14,13 @@ import org.apache.rocketmq.mqtt.cs.Timers;
 
 /**
  * Limits how many wills of this node are tried again. Each attempt asks the metadata and searches a broker, and a whole
- * fleet can be due while that broker is away. The first levels of topics, which choose the broker, are served in
- * rotation, so that one that cannot be stored does not hold the others back. A will has at most one waiting attempt. Safe
- * for any thread.
+ * fleet can be due while that broker is away. See {@code FencedWillTest#repeatsFewOfManyWillsWhileTheStoreIsAway}.
+ *
+ * <p>The first level of a topic chooses the broker. The first levels are served in rotation, so that the wills for a
+ * failed broker do not hold the other wills back.
+ * See {@code WillRepeatsTest#aWillDoesNotWaitForAllThoseOfAnotherFirstLevel}.
+ *
+ * <p>A will has at most one waiting attempt. Safe for any thread.
  */
 final class WillRepeats {
 
@@ -41,6 +45,8 @@ final class WillRepeats {
                     if (fault == null) {
                         PortCall.execute(loop, this::release);
                     } else if (!loop.isShuttingDown()) {
+                        // Attempts can fail at once. If each made room at once, the whole fleet would be tried in each
+                        // round. (FencedWillTest#repeatsFewOfManyWillsWhileTheStoreIsAway)
                         Timers.after(loop, pause, this::release);
                     }
                 });

@@ -6,6 +6,7 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.connectAs;
 import static org.apache.rocketmq.mqtt.cs.Bytes.disconnect;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -215,5 +216,39 @@ final class RejectedConnectTest {
             usual.pass(Duration.ofSeconds(1));
         }
         usual.close();
+    }
+
+    private static byte[] resume() {
+        return Bytes.connect("MQTT", 4, 0x80, 60, Bytes.text("c"), Bytes.text("yes"));
+    }
+
+    @Test
+    void doesNotCountConnectsWhoseSessionCouldNotBeResumed() {
+        gateway.connect(resume()).send(disconnect());
+        fakes.ends.shut();
+        for (int i = 0; i < 6; i++) {
+            TestClient client = gateway.open(THERE);
+            client.send(resume());
+            gateway.pass(Duration.ofSeconds(4));
+            assertThat(client.received()).containsExactly("CONNACK 3");
+        }
+
+        assertThat(fakes.meters.discarded("client_flaps")).isZero();
+    }
+
+    @Test
+    void doesNotBanAClientThatClosesAtEachRepeatedPubRel() {
+        TestClient first = gateway.connect(resume());
+        first.subscribe("a", 2);
+        gateway.store("a", "m1", 2);
+        gateway.store("a", "m2", 2);
+        first.send(Bytes.pubRec(1), Bytes.pubRec(2), disconnect());
+
+        for (int i = 0; i < 6; i++) {
+            TestClient client = gateway.open(THERE);
+            client.send(resume());
+            assertThat(client.received()).startsWith("CONNACK 0 present").contains("PUBREL 2");
+            client.fire(ChannelInputShutdownEvent.INSTANCE);
+        }
     }
 }

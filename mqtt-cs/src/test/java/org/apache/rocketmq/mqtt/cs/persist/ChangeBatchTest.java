@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.apache.rocketmq.mqtt.common.internal.state.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -14,7 +16,12 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionChange.Completed;
 import org.apache.rocketmq.mqtt.common.model.SessionChange.Sent;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ChangeBatchTest {
 
@@ -91,5 +98,49 @@ final class ChangeBatchTest {
             store = store.after(next.changes(true));
             assertThat(store.inflight()).as("run %d", run).containsExactlyInAnyOrderElementsOf(inflight.values());
         }
+    }
+
+    @Test
+    void writesTheEndOfAnInheritedMessage() {
+        ChangeBatch batch = new ChangeBatch();
+        batch.addInherited(sent(1, 1));
+
+        batch.add(new Completed(1));
+
+        assertThat(batch.changes(true)).containsExactly(new Completed(1));
+    }
+
+    @Test
+    void aRepeatedSubscriptionKeepsItsFirstStart() {
+        ChangeBatch batch = new ChangeBatch();
+        batch.add(subscribed(Qos.AT_MOST_ONCE, 100));
+
+        batch.add(subscribed(Qos.AT_LEAST_ONCE, 200));
+
+        assertThat(batch.changes(true)).containsExactly(subscribed(Qos.AT_LEAST_ONCE, 100));
+    }
+
+    private static SessionChange subscribed(Qos qos, long position) {
+        return new SessionChange.Subscribed(
+                new TopicFilter("a"),
+                qos,
+                new QueueName("q"),
+                StartPoint.EARLIEST.with("b", position),
+                SubscriptionOptions.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void removesThePositionOfRetainedMessagesOnlyIfTheStoreMayHaveIt(boolean hasFailedWrite) {
+        SessionField field = SessionField.retainedOf(new QueueName("q"));
+        ChangeBatch batch = new ChangeBatch();
+        batch.addRetained(field.name(), RetainedPosition.UNREAD, true);
+        if (hasFailedWrite) {
+            batch.append(new ChangeBatch());
+        }
+
+        batch.endRetained(field.name());
+
+        assertThat(batch.changes(true)).isEqualTo(hasFailedWrite ? List.of(field.removal()) : List.of());
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -108,5 +109,25 @@ final class LastChangesTest {
         assertThat(kept("c0")).isEmpty();
         assertThat(kept("c20")).hasSize(1);
         assertThat(kept("c39")).hasSize(1);
+    }
+
+    @Test
+    void theNextClaimDoesNotInheritOffsetsOrAnExpiry() {
+        SessionChange moved = new SessionChange.Moved(QUEUE, "b", 5);
+        SessionChange offset = new SessionChange.ReachedOffset(QUEUE, "b", 3);
+
+        assertThat(LastChanges.ofEnd(1, List.of(moved, offset, new SessionChange.ExpiresAfter(60)))
+                        .changes())
+                .containsExactly(moved);
+        assertThat(LastChanges.ofEnd(1, List.of(moved, LastChanges.SESSION_ENDS))
+                        .changes())
+                .containsExactly(LastChanges.SESSION_ENDS);
+    }
+
+    @Test
+    void anotherClaimInheritsOnlyTheUnfinishedSends_MQTT_4_3_3_2() {
+        SessionChange unfinished = new SessionChange.Moved(SessionField.UNFINISHED_SENDS.name(), "gateway", 5);
+
+        assertThat(new LastChanges(1, List.of(held(1), unfinished)).of(2)).containsExactly(unfinished);
     }
 }

@@ -19,8 +19,12 @@ import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -210,5 +214,36 @@ final class SessionWriterTest {
     private void assertSecondPositionIsStored() {
         assertThat(metadata.writes()).isEqualTo(2);
         assertThat(metadata.state(CLIENT).positions()).containsEntry(QUEUE, StartPoint.EARLIEST.with("b", 20));
+    }
+
+    @Test
+    void manyMovedQueuesDoNotWaitForTheTimer() {
+        SessionWriter writer = open(metadata);
+        for (int i = 1; i < Slices.SIZE; i++) {
+            writer.progressed(new Progress(new QueueName("q" + i), "b", 5, List.of()));
+        }
+        channel.runPendingTasks();
+        assertThat(metadata.writes()).isZero();
+
+        writer.progressed(new Progress(QUEUE, "b", 5, List.of()));
+        channel.runPendingTasks();
+
+        assertThat(metadata.writes()).isOne();
+    }
+
+    @Test
+    void aFlushWithoutNewChangesWaitsForTheWriteThatIsUnderWay() {
+        CompletableFuture<Void> answers = new CompletableFuture<>();
+        SessionWriter writer = open(new PlugIn(metadata, answers));
+        writer.add(new SessionChange.Moved(QUEUE, "b", 5));
+        CompletionStage<Void> unused = writer.flush();
+        channel.runPendingTasks();
+
+        CompletionStage<Void> second = writer.flush();
+        assertThat(second).isNotDone();
+        answers.complete(null);
+        channel.runPendingTasks();
+
+        assertThat(second).isCompleted();
     }
 }

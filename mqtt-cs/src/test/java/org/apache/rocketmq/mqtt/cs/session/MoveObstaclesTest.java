@@ -13,10 +13,12 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
+import org.apache.rocketmq.mqtt.cs.ChallengeAuthenticator;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
+import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
@@ -217,5 +219,92 @@ final class MoveObstaclesTest {
         old.run();
 
         assertThat(device.isOpen()).isFalse();
+    }
+
+    @Test
+    void aSessionWithManySubscriptionsMovesOnlyIfItMust() {
+        TestClient device = device(WITH_WILL);
+        for (int i = 0; i <= Slices.SIZE; i++) {
+            device.subscribe("a/" + i, 0);
+        }
+
+        device.fire(MoveRequest.IF_EASY);
+        assertThat(device.stays()).isOne();
+
+        device.move(next);
+        assertThat(device.isOpen()).isTrue();
+    }
+
+    @Test
+    void aClientThatMustMoveCountsAsSentAwayWhileItWaits() {
+        TestClient device = device(WITH_WILL);
+        fakes.isAnnouncing = true;
+
+        device.fire(MoveRequest.REQUIRED);
+
+        assertThat(device.handover()).isNull();
+        assertThat(((LocalClients) old.operations()).countStaying()).isZero();
+    }
+
+    @Test
+    void aLoginThatBeginsDuringAMoveIsFinishedFirst() {
+        fakes.authenticator = new ChallengeAuthenticator();
+        byte[] method = Bytes5.authenticationMethod(ChallengeAuthenticator.METHOD);
+        byte[] answer = Bytes5.authenticationData("answer");
+        TestClient device = device(Bytes5.connect("device", method, answer));
+        fakes.routeAdds.shut();
+        device.send(Bytes5.subscribe(1, "a", 0), Bytes5.auth(0x19, method));
+        device.fire(MoveRequest.REQUIRED);
+        fakes.routeAdds.open();
+        old.run();
+        old.pass(CHECK);
+        assertThat(device.handover()).isNull();
+
+        device.send(Bytes5.auth(0x18, method, answer));
+        old.pass(CHECK);
+
+        device.arriveAt(next);
+        assertThat(device.isOpen()).isTrue();
+    }
+
+    @Test
+    void anEndOfTheInputBehindUnreadPacketsMovesWithThem() {
+        TestClient device = device(WITH_WILL);
+        fakes.isAnnouncing = true;
+        device.fire(MoveRequest.REQUIRED);
+        device.send(publish("a", "last"));
+        device.fire(ChannelInputShutdownEvent.INSTANCE);
+
+        fakes.isAnnouncing = false;
+        old.pass(CHECK);
+
+        assertThat(fakes.store.appended()).isEmpty();
+        device.arriveAt(next);
+        assertThat(fakes.store.appended()).hasSize(1);
+    }
+
+    @Test
+    void anOptionalMoveDoesNotBeginInTheMiddleOfALargeMessage() {
+        TestClient device = device(WITH_WILL);
+        device.subscribe("a", 0);
+        device.stopReading();
+        old.store("a", "x".repeat(1 << 20), 0);
+
+        device.fire(MoveRequest.IF_EASY);
+
+        assertThat(device.stays()).isOne();
+    }
+
+    @Test
+    void aConnectionWhoseParkingIsRefusedEndsAsTakenOver() {
+        TestClient device = device(WITH_WILL);
+        fakes.releases.shut();
+        device.fire(MoveRequest.REQUIRED);
+        device(connect("device"));
+
+        fakes.releases.open();
+        old.run();
+
+        assertThat(old.count("mqtt_disconnects", "reason", "taken_over")).isOne();
     }
 }

@@ -10,14 +10,33 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.publish;
 import static org.apache.rocketmq.mqtt.cs.Bytes.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Authorizer;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.MoveRequest;
+import org.apache.rocketmq.mqtt.cs.RulesChanged;
+import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SessionHandlerTest {
 
@@ -228,5 +247,151 @@ final class SessionHandlerTest {
         assertThat(ended("internal_error")).isEqualTo(1);
         assertThat(gateway.present()).isZero();
         fakes.watchesThrow = false;
+    }
+
+    private TestClient stopsReadingItsAnswers() {
+        TestClient client = gateway.connect("c");
+        client.stopReading();
+        for (int i = 0; i < 20_000 && client.isRead(); i++) {
+            client.write(pingReq());
+        }
+        assertThat(client.isRead()).isFalse();
+        return client;
+    }
+
+    @Test
+    void doesNotReadAClientUntilItReadsItsAnswers() {
+        TestClient client = stopsReadingItsAnswers();
+
+        client.continueReading();
+
+        assertThat(client.isRead()).isTrue();
+    }
+
+    @Test
+    void readsTheWaitingDisconnectAfterAFailedWrite() {
+        TestClient client = stopsReadingItsAnswers();
+        client.send(disconnect());
+        assertThat(client.isOpen()).isTrue();
+
+        client.fire(ChannelOutputShutdownEvent.INSTANCE);
+
+        assertThat(ended("disconnect")).isOne();
+    }
+
+    @Test
+    void sendsNoDisconnectBeforeTheConnAck_MQTT5_3_14_0_1() {
+        TestClient first = gateway.open();
+        first.send(Bytes5.resume("c", Bytes5.sessionExpiry(60)));
+        first.drop();
+        fakes.ends.shut();
+        TestClient client = gateway.open();
+        client.send(Bytes5.resume("c", Bytes5.sessionExpiry(60)));
+
+        client.fire(new Fault(Fault.Kind.PROTOCOL, "a text frame"));
+
+        assertThat(ended("protocol_error")).isOne();
+        assertThat(client.receivedBytes()).isEmpty();
+    }
+
+    private TestClient withAMessageInFlight() {
+        TestClient client = gateway.openAtFront();
+        client.send(connect("MQTT", 4, 0, 0, text("c")));
+        client.subscribe("a", 1);
+        gateway.store("a", "unacknowledged", 1);
+        client.ignore();
+        return client;
+    }
+
+    @Test
+    void sendsNoMessagesWhileItWaitsForTheLastAcks() {
+        TestClient client = withAMessageInFlight();
+        client.fire(EndRequest.STOP);
+
+        gateway.store("a", "later", 1);
+        assertThat(client.received()).isEmpty();
+        assertThat(client.isOpen()).isTrue();
+        client.send(Bytes.pubAck(1));
+
+        assertThat(client.isOpen()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void doesNotWaitForAcksThatItCannotTake(boolean isParking) {
+        TestClient client = withAMessageInFlight();
+        fakes.releases.shut();
+        fakes.appends.shut();
+        if (isParking) {
+            client.fire(MoveRequest.REQUIRED);
+        } else {
+            client.send(publish("b", "last", 1, 1), disconnect());
+        }
+        assertThat(client.isOpen()).isTrue();
+
+        client.fire(EndRequest.DISMISSED);
+
+        assertThat(client.isOpen()).isFalse();
+        fakes.appends.open();
+        fakes.releases.open();
+    }
+
+    /** The first filter that it is asked for is forbidden in the next task of the connection. */
+    private static final class ChangingRules implements Authorizer {
+        final List<ChannelPipeline> resuming = new ArrayList<>();
+        final List<TopicFilter> forbidden = new ArrayList<>();
+
+        @Override
+        public boolean mayPublish(Person who, TopicName topic, Qos qos, boolean retain) {
+            return true;
+        }
+
+        @Override
+        public boolean maySubscribe(Person who, TopicFilter filter, Qos qos) {
+            if (!resuming.isEmpty()) {
+                ChannelPipeline pipeline = resuming.remove(0);
+                pipeline.channel().eventLoop().execute(() -> {
+                    forbidden.add(filter);
+                    pipeline.fireUserEventTriggered(RulesChanged.EVENT);
+                });
+            }
+            return !forbidden.contains(filter);
+        }
+    }
+
+    @Test
+    void checksTheSubscriptionsAgainIfTheRulesChangeBeforeTheConnAck() {
+        ChangingRules rules = new ChangingRules();
+        FakePorts guarded = new FakePorts();
+        guarded.authorizer = rules;
+        try (TestGateway strict = new TestGateway(guarded, ConnectSettings.builder())) {
+            byte[] connect = connect("MQTT", 4, 0, 0, text("c"));
+            TestClient first = strict.connect(connect);
+            for (int i = 0; i <= Slices.SIZE; i++) {
+                first.subscribe("a/" + i, 1);
+            }
+            first.drop();
+
+            TestClient client = strict.open((pipeline, mqtt) -> rules.resuming.add(pipeline));
+            client.send(connect);
+            strict.pass(Duration.ofSeconds(1));
+
+            assertThat(client.received()).containsExactly("CONNACK 0 present");
+            assertThat(guarded.metadata.state(new ClientId("c")).subscriptions())
+                    .hasSize(Slices.SIZE)
+                    .doesNotContainKey(rules.forbidden.get(0));
+        }
+    }
+
+    @Test
+    void readsItsSocketOnceMoreBeforeAKeepAliveTimeout() {
+        TestClient client = gateway.connect(connect("c", 10));
+        gateway.pass(Duration.ofMillis(14_990));
+
+        gateway.pass(Duration.ofMillis(100)); // the event loop is late
+        client.send(pingReq());
+        gateway.pass(Duration.ofSeconds(1));
+
+        assertThat(client.isOpen()).isTrue();
     }
 }

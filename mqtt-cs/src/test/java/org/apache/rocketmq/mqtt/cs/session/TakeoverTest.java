@@ -886,4 +886,15 @@ final class TakeoverTest {
         assertThat(fakes.metadata.state(C).inflight()).hasSize(1);
         assertThat(stored()).containsExactly("m", "will");
     }
+
+    @Test
+    void inheritsFromAnOpenConnectionIfTheStoreDoesNotNameTheFencedClaim() {
+        fakes.metadata.hasFormerFormats = true;
+        withAMessageInFlight().send(Bytes.pubAck(1));
+
+        TestClient young = here.open();
+        young.send(connect("MQTT", 4, 0, 0, text("c")));
+
+        assertThat(young.received()).containsExactly("CONNACK 0 present");
+    }
 }

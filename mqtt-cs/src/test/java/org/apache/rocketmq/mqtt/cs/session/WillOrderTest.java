@@ -284,4 +284,17 @@ final class WillOrderTest {
 
         assertThat(fakes.ends.size()).isZero();
     }
+
+    @Test
+    void theWillOfAReplacedConnectionFollowsMessagesThatAreHeldLongerThanTheTakeover() {
+        watcher.subscribe("status", 0);
+        backBeforeItsWill().send(publish("status", "second"));
+        back();
+        gateway.pass(Duration.ofSeconds(2));
+
+        fakes.appends.open();
+        gateway.run();
+
+        assertThat(watcher.payloads()).containsExactly("offline", "second", "offline");
+    }
 }

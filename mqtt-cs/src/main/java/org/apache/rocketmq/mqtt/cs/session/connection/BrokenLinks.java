@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.cs.PortCall;
 /**
  * Ends the claims and publishes the wills of broken connections, {@value #AT_ONCE} at a time. A whole fleet can lose its
  * links together, and the requests of connected clients would wait behind it. A client that returns before its turn takes
- * its old claim over, with the will.
+ * its old claim over, with the will. See {@code BrokenLinksTest#endsOnlySomeClaimsAtATimeAndPublishesAllWills}.
  *
  * <p>Owns the waiting ends, one for each connection. Event loop only; lives as long as the loop.
  */
@@ -25,7 +25,10 @@ public final class BrokenLinks {
 
     static final int AT_ONCE = 64;
 
-    /** A will that takes longer may have a topic that cannot be stored, and must not hold the others back. */
+    /**
+     * A will that takes longer may have a topic that cannot be stored, and must not hold the others back.
+     * See {@code BrokenLinksTest#willsThatCannotBeStoredDoNotHoldTheOthersBack}.
+     */
     static final Duration SLOW = Duration.ofSeconds(2);
 
     private final EventExecutor loop;
@@ -57,7 +60,10 @@ public final class BrokenLinks {
         this.loop = loop;
     }
 
-    /** Tells a session that its input has ended. Thousands would take a second, so the loop serves other sockets in between. */
+    /**
+     * Tells a session that its input has ended. Thousands would take a second, so the loop serves other sockets in
+     * between. See {@code BrokenLinksTest#anIterationOfTheEventLoopEndsOnlySomeSessions}.
+     */
     public void notice(Runnable end) {
         unnoticed.add(end);
         noticeSome();

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Closes a connection whose client has shown no activity for one and a half times its keep-alive [MQTT-3.1.2-24]. Parts
  * of packets count, in both directions: a device cannot ping while it sends a large message, and many cannot while they
  * read one. The timer is set again only when it fires, so a packet only costs a look at the clock. Event loop only.
+ * See {@code BadLinksTest#aClientThatSendsALongPacketIsAliveUntilItsBytesStop_MQTT_3_1_2_24}.
  */
 public final class KeepAlive implements Runnable {
 
@@ -55,7 +56,9 @@ public final class KeepAlive implements Runnable {
         if (left > 0) {
             expired = false;
             schedule(left);
-        } else if (!expired) { // packets may wait in the socket if the event loop was late: read them first
+        } else if (!expired) {
+            // The event loop may have been late, so that packets wait in the socket. It reads once more before the
+            // client is blamed. (SessionHandlerTest#readsItsSocketOnceMoreBeforeAKeepAliveTimeout)
             expired = true;
             schedule(RECHECK_NANOS);
         } else {

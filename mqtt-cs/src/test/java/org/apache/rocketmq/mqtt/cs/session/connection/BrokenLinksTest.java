@@ -7,10 +7,16 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.publish;
 import static org.apache.rocketmq.mqtt.cs.session.connection.BrokenLinks.AT_ONCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
@@ -100,5 +106,27 @@ final class BrokenLinksTest {
         gateway.run();
 
         assertThat(watcher.payloads()).containsExactly("offline", "online");
+    }
+
+    @Test
+    void aConnectionAtAFrontDoesNotWaitBehindThem() {
+        TestClient atFront = gateway.openAtFront();
+        atFront.send(Bytes.connect("at-front"));
+        List<ChannelPipeline> sockets = new ArrayList<>();
+        for (int i = 0; i <= BrokenLinks.AT_ONCE; i++) {
+            gateway.open((pipeline, mqtt) -> sockets.add(pipeline)).send(Bytes.connect("plain-" + i));
+        }
+        CompletableFuture<Boolean> wasOpen = new CompletableFuture<>();
+        ChannelFuture unused = sockets.get(BrokenLinks.AT_ONCE)
+                .channel()
+                .closeFuture()
+                .addListener(closed -> wasOpen.complete(atFront.isOpen()));
+
+        sockets.forEach(each -> each.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE));
+        atFront.fire(ChannelInputShutdownEvent.INSTANCE);
+
+        assertThat(wasOpen)
+                .as("when the first socket that has waited is closed")
+                .isCompletedWithValue(false);
     }
 }
