@@ -330,6 +330,8 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
             // (RejectedConnectTest#countsAGuessEvenIfTheClientHangsUp)
             countAuthFailure(id);
         }
+        // The client has left or timed out during its login. A claim would close its next connection.
+        // (ConnectHandlerTest#aClientThatHasLeftDuringItsLoginTakesNothingOver)
         if (phase != Phase.CHECKING) {
             return;
         }
@@ -367,6 +369,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         }
         ClientId required = accepted.client();
         // The credentials are for one client id. A client that has sent no id gets that id; any other id is refused.
+        // (AuthenticatedConnectTest#usesTheClientIdOfTheTokenIfTheClientHasNone)
         if (required != null
                 && !required.equals(requested)
                 && !connect.clientId().isEmpty()) {
@@ -382,6 +385,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         Refusal refusal = sent == null ? null : checkWill(person, sent);
         Will will = refusal == null ? sent : null;
         // With dropsDenied, a denied will is dropped like a denied message, and the client connects without it.
+        // (ConnectHandlerTest#acceptsAClientWithoutItsDeniedWillIfDeniedMessagesAreDropped)
         if (sent != null
                 && refusal != null
                 && !(refusal.kind() == Refusal.Kind.NOT_AUTHORIZED
@@ -466,6 +470,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         PacketProperties answer = properties.of(connect, person);
         authentication.addTo(answer);
         // Checked before the claim, which would close the client's other connection and may delete its session.
+        // (ConnectHandlerTest#aConnectWhoseConnAckWouldBeTooLargeKeepsTheExistingConnection_MQTT5_3_1_2_24)
         if (dialect.isMqtt5() && refuseIfTooLarge(new ConnAck(ReturnCode.ACCEPTED, false, answer).size())) {
             return;
         }
@@ -501,13 +506,16 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                 },
                 fault -> {
                     // The gateway is to blame, so the attempt does not count as flapping.
+                    // (RejectedConnectTest#doesNotCountConnectsThatTheMetadataRefused)
                     node.connectionLimiter().forgive(person.client());
                     notAcquired(fault);
                 });
     }
 
     private void refuseForeign(Person person) {
-        node.connectionLimiter().forgive(person.client()); // or the attempts would get the session's own device banned
+        // The attempts of another user would get the session's own device banned for flapping.
+        // (SuccessionTest#theAttemptsOfAnotherUserDoNotGetTheClientIdBanned)
+        node.connectionLimiter().forgive(person.client());
         report(
                 RefusalReason.FOREIGN_SESSION,
                 "user " + LogText.of(person.local().user()));
@@ -549,7 +557,10 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The text of a fault may contain secrets, so viewers and events get only the summary. */
+    /**
+     * The text of a fault may contain secrets, so viewers and events get only the summary.
+     * See {@code RefusedConnectsTest#aFaultShowsNoSecret}.
+     */
     private void failed(Result result, String summary, Throwable fault) {
         end(result, fault.toString(), summary, result.code == null ? null : new ConnAck(result.code));
     }
@@ -571,10 +582,14 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
             case AWAITING_CONNECT, AWAITING_AUTH -> end(Result.TIMED_OUT, "no " + phase + " in time", null);
             case CHECKING -> end(Result.TIMED_OUT, "no answer in time");
             case CLAIMING -> {
+                // The gateway is to blame, so the attempt does not count as flapping.
+                // (RejectedConnectTest#doesNotCountConnectsThatTheMetadataDidNotAnswer)
                 node.connectionLimiter().forgive(new ClientId(clientId));
                 end(Result.TIMED_OUT, "no answer in time");
             }
-            case DONE -> channel.close(); // the client does not read the answer
+            // The client was refused, and does not read the answer.
+            // (ConnectHandlerTest#closesARefusedClientThatDoesNotReadItsAnswer)
+            case DONE -> channel.close();
         }
     }
 

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingLogin implements LoginAttempt {
 
-    /** Clients give up after a minute, and on a dead link the gateway does not see that. */
+    /**
+     * Clients give up after a minute, and on a dead link the gateway does not see that.
+     * See {@code PendingLoginTest#aWaitExtendsTheTimeOutButNotForEver}.
+     */
     private static final int MAX_TIMEOUTS = 6;
 
     private final @Nullable ClientId session;
@@ -78,6 +81,7 @@ final class PendingLogin implements LoginAttempt {
             }
         }
         // The login has ended on another thread before it joined the queue, so end() had nothing to withdraw.
+        // (PendingLoginTest#aLoginThatHasEndedLeavesTheQueueAtOnce)
         withdraw.run();
     }
 

@@ -125,7 +125,7 @@ final class BatchWriter implements SessionWriter {
     public void progressed(QueueProgress progress) {
         next().addProgress(progress);
         // What is not written must fit into the answer to a takeover, so a session with many busy queues does not wait
-        // for the timer.
+        // for the timer. (SessionWriterTest#manyMovedQueuesDoNotWaitForTheTimer)
         if (next().movedQueues() >= Slices.SIZE && !isDue) {
             isDue = true;
             PortCall.execute(timer.loop, this::writeNow);
@@ -168,6 +168,7 @@ final class BatchWriter implements SessionWriter {
             return written;
         }
         // Nothing is new, but the caller's changes may be in the write that is under way.
+        // (SessionWriterTest#aFlushWithoutNewChangesWaitsForTheWriteThatIsUnderWay)
         return current != null ? current.whenWritten() : CompletableFuture.completedStage(null);
     }
 

@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
  * Changes of one session that are written together. Only the last change of each packet id and of each queue position
  * is kept, so the size is limited by the session's subscriptions and messages in flight, however long the store is
  * unavailable. A message that is sent and acknowledged in between is not written. Event loop only.
+ * See {@code ChangeBatchTest#omitsAMessageThatIsAcknowledgedBeforeTheWrite}.
  */
 final class ChangeBatch {
 
@@ -43,6 +44,9 @@ final class ChangeBatch {
     void add(SessionChange change) {
         if (change instanceof SessionChange.Sent message) {
             int packetId = message.delivery().packetId();
+            // If this batch has the end of an earlier message with the same packet id, the store still has that
+            // message. The packet id must then be written, or the client would get the earlier message again.
+            // (ChangeBatchTest#writesTheEndOfAMessageThatTheStoreHas)
             if (!sent.containsKey(packetId)) {
                 unknownToStore.add(packetId);
             }
@@ -66,7 +70,10 @@ final class ChangeBatch {
         }
     }
 
-    /** Adds a change of an earlier connection, whose last write may have reached the store. */
+    /**
+     * Adds a change of an earlier connection, whose last write may have reached the store. So the end of its messages
+     * must be written. See {@code ChangeBatchTest#writesTheEndOfAnInheritedMessage}.
+     */
     void addInherited(SessionChange change) {
         add(change);
         unknownToStore.clear();
@@ -76,6 +83,7 @@ final class ChangeBatch {
     private void addSent(int packetId, SessionChange change) {
         SessionChange before = sent.remove(packetId);
         // The store may not have the message yet, and would ignore its release.
+        // (ChangeBatchTest#keepsAMessageThatIsReleasedWhileItsWriteFails)
         sent.put(
                 packetId,
                 change instanceof SessionChange.Released && before instanceof SessionChange.Sent unwritten
@@ -85,8 +93,13 @@ final class ChangeBatch {
 
     private void addQueue(SessionChange change) {
         if (change instanceof Unsubscribed unsubscribed) {
+            // Positions are written after subscriptions, so the queue would get a position again, which nothing
+            // removes. (ChangeBatchTest#anEndedSubscriptionGetsNoPositionAgain)
             progress.remove(unsubscribed.queue());
         }
+        // A client may repeat a SUBSCRIBE while the store is away. Only the last QoS and options are kept, but with the
+        // first start, or the client would miss the messages in between.
+        // (ChangeBatchTest#aRepeatedSubscriptionKeepsItsFirstStart)
         int last = subscriptions.size() - 1;
         if (change instanceof Subscribed subscribed
                 && last >= 0
@@ -110,6 +123,11 @@ final class ChangeBatch {
         putRetained(name, position.changes(name), before == null ? isFirst : before.isUnknownToStore);
     }
 
+    /**
+     * Usually the retained messages of a SUBSCRIBE are all sent before the next write, and their position is never
+     * written. After a failed write the store may have the position, and the next connection would send them again.
+     * See {@code ChangeBatchTest#removesThePositionOfRetainedMessagesOnlyIfTheStoreMayHaveIt}.
+     */
     void endRetained(QueueName name) {
         RetainedChange before = retained.get(name);
         if (before != null && before.isUnknownToStore) {
@@ -133,7 +151,8 @@ final class ChangeBatch {
 
     /**
      * Adds all changes and waiters of a later batch of the same session. The store may have this batch nevertheless,
-     * although it was not acknowledged.
+     * although it was not acknowledged, so none of its packet ids is certainly free there.
+     * See {@code ChangeBatchTest#theStoreAlwaysReachesTheSameState}.
      */
     void append(ChangeBatch later) {
         subscriptions.removeIf(
@@ -186,7 +205,8 @@ final class ChangeBatch {
      * The changes to write now, with the present position in each queue.
      *
      * @param withSentAhead whether the store keeps the messages that were sent beyond a position. Each write has them, or
-     *     one of QoS 2 would come again after a crash as soon as it is no longer in flight [MQTT-4.3.3-1]
+     *     one of QoS 2 would come again after a crash as soon as it is no longer in flight [MQTT-4.3.3-1].
+     *     See {@code SessionWriterTest#eachCommitWritesWhatWasSentAhead}
      */
     List<SessionChange> changes(boolean withSentAhead) {
         List<SessionChange> changes = new ArrayList<>(subscriptions);

@@ -25,7 +25,10 @@ public final class CommitTimer implements Runnable {
 
     private static final int TICKS_PER_INTERVAL = 20;
 
-    /** So many sessions write together, also if most are not due yet, because a log entry costs far more than a write. */
+    /**
+     * So many sessions write together, also if most are not due yet, because a log entry costs far more than a write.
+     * See {@code CommitTimerTest#aFewSessionsShareOneWriteInEachInterval}.
+     */
     static final int MIN_STEP = 64;
 
     final Sessions store;
@@ -109,7 +112,10 @@ public final class CommitTimer implements Runnable {
         return step;
     }
 
-    /** How many sessions must write at each tick from now on, so that none is late. */
+    /**
+     * How many sessions must write at each tick from now on, so that none is late.
+     * See {@code CommitTimerTest#aBroadcastIsSpreadOverTheIntervalBesideASteadyLoad}.
+     */
     private long evenStep(long now) {
         long sessions = 0;
         long step = 0;

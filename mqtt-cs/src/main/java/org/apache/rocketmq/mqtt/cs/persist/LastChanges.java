@@ -89,7 +89,7 @@ public record LastChanges(long epoch, List<SessionChange> changes, long disconne
 
     /**
      * What the next claim needs of the changes with which one has ended. It finds its offsets by itself, and its CONNACK
-     * should not wait until they are written.
+     * should not wait until they are written. See {@code LastChangesTest#theNextClaimDoesNotInheritOffsetsOrAnExpiry}.
      */
     public static LastChanges ofEnd(long epoch, List<SessionChange> last) {
         return new LastChanges(
@@ -106,6 +106,7 @@ public record LastChanges(long epoch, List<SessionChange> changes, long disconne
     /**
      * The changes, if they belong to the claim with the given epoch. Otherwise only those that name {@link
      * SessionField#UNFINISHED_SENDS}: an outdated one costs a question, but a missing one stores a message twice [MQTT-4.3.3-2].
+     * See {@code LastChangesTest#anotherClaimInheritsOnlyTheUnfinishedSends_MQTT_4_3_3_2}.
      */
     public List<SessionChange> of(long fencedEpoch) {
         return epoch == fencedEpoch || epoch == Claimed.UNKNOWN

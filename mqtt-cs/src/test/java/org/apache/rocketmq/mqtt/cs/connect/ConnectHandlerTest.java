@@ -16,8 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
+import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
@@ -298,6 +302,63 @@ final class ConnectHandlerTest {
             assertThat(silent.isOpen()).isTrue();
             strict.pass(Duration.ofSeconds(2));
             assertThat(silent.isOpen()).isFalse();
+        }
+    }
+
+    @Test
+    void aConnectWhoseConnAckWouldBeTooLargeKeepsTheExistingConnection_MQTT5_3_1_2_24() {
+        TestClient existing = gateway.connect("c");
+        TestClient client = gateway.open();
+
+        client.send(Bytes5.connect("c", Bytes5.maximumPacketSize(4)));
+
+        assertThat(client.isOpen()).isFalse();
+        assertThat(existing.isOpen()).isTrue();
+    }
+
+    @Test
+    void closesARefusedClientThatDoesNotReadItsAnswer() {
+        fakes.claims.breakDown();
+        TestClient client = gateway.open();
+        client.stopReading();
+        client.send(connect("c"));
+        assertThat(client.isOpen()).isTrue();
+
+        gateway.pass(Duration.ofMinutes(1));
+
+        assertThat(client.isOpen()).isFalse();
+    }
+
+    @Test
+    void aClientThatHasLeftDuringItsLoginTakesNothingOver() {
+        TestClient existing = gateway.connect("c");
+        fakes.logins.shut();
+        TestClient client = gateway.open();
+        client.send(connect("c"));
+        client.drop();
+
+        fakes.logins.open();
+        gateway.run();
+
+        assertThat(existing.isOpen()).isTrue();
+    }
+
+    @Test
+    void acceptsAClientWithoutItsDeniedWillIfDeniedMessagesAreDropped() {
+        DenyingAuthorizer rules = new DenyingAuthorizer();
+        rules.closed.add("status");
+        FakePorts guarded = new FakePorts();
+        guarded.authorizer = rules;
+        ProtocolOptions dropsDenied =
+                new ProtocolOptions(ProtocolOptions.AliasOffer.AUTO, false, false, false, 64, false, true, false, 0);
+        try (TestGateway lenient =
+                new TestGateway(guarded, ConnectSettings.builder().with(s -> s.protocol = dropsDenied))) {
+            TestClient client = lenient.connect(Bytes.connectWithWill("c", "status", "gone"));
+            rules.closed.clear();
+
+            client.drop();
+
+            assertThat(guarded.store.appended()).isEmpty();
         }
     }
 }

@@ -143,4 +143,18 @@ final class ChangeBatchTest {
 
         assertThat(batch.changes(true)).isEqualTo(hasFailedWrite ? List.of(field.removal()) : List.of());
     }
+
+    private record Progress(QueueName queue, String broker, long sentUpTo, List<Long> sentAhead)
+            implements SessionWriter.QueueProgress {}
+
+    @Test
+    void anEndedSubscriptionGetsNoPositionAgain() {
+        SessionChange ended = new SessionChange.Unsubscribed(new TopicFilter("a"), new QueueName("q"));
+        ChangeBatch batch = new ChangeBatch();
+        batch.addProgress(new Progress(new QueueName("q"), "b", 5, List.of()));
+
+        batch.add(ended);
+
+        assertThat(batch.changes(true)).containsExactly(ended);
+    }
 }

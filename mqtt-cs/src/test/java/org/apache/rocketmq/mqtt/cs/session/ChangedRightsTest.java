@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.RulesChanged;
 import org.apache.rocketmq.mqtt.cs.TestClient;
@@ -211,5 +212,22 @@ final class ChangedRightsTest {
         gateway.store("a", "m", 1);
 
         assertThat(client.received()).singleElement().asString().endsWith("a m").doesNotContain("q1");
+    }
+
+    @Test
+    void theNextGatewayEndsASubscriptionThatIsForbiddenDuringTheParking() {
+        TestClient client = gateway.openAtFront();
+        client.send(Bytes.connect("MQTT", 4, 0, 0, Bytes.text("c")), Bytes.subscribe(1, "a", 1));
+        fakes.releases.shut();
+        client.fire(MoveRequest.REQUIRED);
+
+        rules.closed.add("a");
+        client.fire(RulesChanged.EVENT);
+        assertThat(gateway.gauge("mqtt_subscriptions")).isOne();
+        fakes.releases.open();
+        gateway.run();
+        client.arriveAt(gateway);
+
+        assertThat(gateway.gauge("mqtt_subscriptions")).isZero();
     }
 }

@@ -4,8 +4,10 @@ package org.apache.rocketmq.mqtt.cs.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,13 +17,19 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.LoginRules;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
+import org.apache.rocketmq.mqtt.cs.ConnectionLimits.Ban;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.TestClient;
+import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.apache.rocketmq.mqtt.cs.session.Succession.Outcome;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -197,5 +205,27 @@ final class SuccessionTest {
         Person device = login("me", "allow partial\n" + only("both", "home/%u/# %u/#"));
 
         assertThat(decide(null, device, subscribedTo(filters), null)).isCompletedWithValue(expected);
+    }
+
+    @Test
+    void theAttemptsOfAnotherUserDoNotGetTheClientIdBanned() {
+        FakePorts fakes = new FakePorts();
+        fakes.authenticator = credentials ->
+                CompletableFuture.completedStage(new Accepted("next", null, null, LoginRules.of("deny both"), 0));
+        SpiedPorts spied = new SpiedPorts(fakes.ports());
+        Occupied occupied = new Occupied(new Claim(CLIENT, 1), login("holder", "allow both"), STATE, null, null);
+        spied.answer("claim", any -> CompletableFuture.completedStage(occupied));
+        Ban thrice = new Ban(3, Duration.ofMinutes(1), Duration.ofMinutes(1));
+        ConnectionLimits limits =
+                new ConnectionLimits(0, 10_000, ConnectionLimits.DEFAULT.perAddress(), thrice, thrice);
+
+        try (TestGateway gateway =
+                new TestGateway(fakes, spied.ports, ConnectSettings.builder().with(s -> s.connectionLimits = limits))) {
+            for (int i = 0; i < 6; i++) {
+                TestClient client = gateway.open();
+                client.send(Bytes.connect("c"));
+                assertThat(client.received()).containsExactly("CONNACK 5");
+            }
+        }
     }
 }

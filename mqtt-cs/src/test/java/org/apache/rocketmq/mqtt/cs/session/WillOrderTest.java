@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
+import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
@@ -288,9 +289,15 @@ final class WillOrderTest {
     @Test
     void theWillOfAReplacedConnectionFollowsMessagesThatAreHeldLongerThanTheTakeover() {
         watcher.subscribe("status", 0);
-        backBeforeItsWill().send(publish("status", "second"));
-        back();
-        gateway.pass(Duration.ofSeconds(2));
+        byte[] notRetained = Bytes.connectWithWill("device", "status", "offline");
+        fakes.appends.shut();
+        gateway.connect(notRetained).drop();
+        gateway.connect(notRetained).send(publish("status", "second"));
+        TestClient third = gateway.open();
+        third.send(notRetained);
+        gateway.pass(Duration.ofSeconds(1));
+        gateway.pass(Duration.ofSeconds(1));
+        assertThat(third.received()).containsExactly("CONNACK 0");
 
         fakes.appends.open();
         gateway.run();

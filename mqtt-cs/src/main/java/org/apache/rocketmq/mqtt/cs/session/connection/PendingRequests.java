@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 /**
  * Counts the requests of one client that the gateway has not answered, and their bytes. At either limit, the gateway
  * stops reading from the client until half of it is free. Event loop only.
+ * See {@code PublishFlowTest#readsAgainWhenHalfIsAnswered}.
  */
 public final class PendingRequests {
 
@@ -21,7 +22,10 @@ public final class PendingRequests {
     private int count;
     private long bytes;
 
-    /** The bytes of all clients of one event loop. At the limit, the gateway stops reading from clients that send more. */
+    /**
+     * The bytes of all clients of one event loop. At the limit, the gateway stops reading from clients that send more.
+     * See {@code PublishFlowTest#stopsReadingFromAllPublishersAtTheLimitOfTheLoop}.
+     */
     public static final class OfLoop {
         private final long limit;
         private long bytes;
@@ -57,6 +61,7 @@ public final class PendingRequests {
         this.inbound = inbound;
         this.all = all;
         // With a Receive Maximum up to the limit, other packets are read while the quota is used up [MQTT5-4.9.0-3].
+        // (FlowControl5ConformanceTest#readsOtherPacketsWhileAllMessagesOfTheClientAreUnanswered_MQTT5_4_9_0_3)
         this.maxCount = (hasReceiveMaximum ? 2 : 1) * settings.maxUnansweredPublishes();
         this.maxBytes = settings.maxUnansweredBytes();
         this.onFull = onFull;

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The acknowledgements of one QoS. Sends them in the order of the PUBLISH packets, even if the store completes in
- * another order [MQTT-4.6.0-2] [MQTT-4.6.0-3]. Event loop only; ends with the session.
+ * another order [MQTT-4.6.0-2] [MQTT-4.6.0-3].
+ * See {@code PublishFlowTest#acknowledgesEachQosInPublishOrder_MQTT_4_6_0_2_MQTT_4_6_0_3}.
+ *
+ * <p>Event loop only; ends with the session.
  */
 final class AckQueue {
 

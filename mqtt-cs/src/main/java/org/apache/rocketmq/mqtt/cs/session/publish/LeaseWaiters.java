@@ -14,7 +14,9 @@ import org.apache.rocketmq.mqtt.cs.Timers;
 /** Wakes the connections that wait until the lease of this node is sure, one task for each. Safe for any thread. */
 public final class LeaseWaiters {
 
-    /** The nodes of a plug-in do not tell of renewals. */
+    /**
+     * The nodes of a plug-in do not tell of renewals. See {@code LeaseWaitersTest#asksTheNodesOfAPlugInAgain}.
+     */
     private static final long POLL_MILLIS = 100;
 
     /** From the last renewal to the first one at a new leader, on a busy host. */
@@ -34,7 +36,10 @@ public final class LeaseWaiters {
         LeaseRenewals.of(nodes).onRenewal(this::wakeAll);
     }
 
-    /** Whether the lease is sure, or the members may only be electing a leader. Another node would be no faster then. */
+    /**
+     * Whether the lease is sure, or the members may only be electing a leader. Another node would be no faster then.
+     * See {@code MetadataOutageTest#aNewClientWaitsForAnElection}.
+     */
     public boolean isSureOrSoon() {
         return nodes.isLeaseSure() || host.nanos() - renewedAtNanos < ELECTION_NANOS;
     }
@@ -52,6 +57,7 @@ public final class LeaseWaiters {
             }
         }
         // A renewal between the first check and the registration has not seen the task. If it is gone, it was woken.
+        // (LeaseWaitersTest#seesARenewalThatComesBeforeTheTaskIsRegistered)
         return nodes.isLeaseSure() && remove(task);
     }
 

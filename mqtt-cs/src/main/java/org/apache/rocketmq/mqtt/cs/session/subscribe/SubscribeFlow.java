@@ -97,6 +97,8 @@ public final class SubscribeFlow {
     /**
      * Whether retained messages of these filters are still being read, so that an UNSUBSCRIBE must wait. If that takes
      * as long as a SUBSCRIBE may, the connection is closed.
+     * See {@code PacketOrderTest#anUnsubscribeFollowsRetainedMessagesThatWaitForTheMetadata}.
+     * See {@code PacketOrderTest#anUnsubscribeClosesTheConnectionIfRetainedMessagesCannotBeRead}.
      */
     public boolean waitForRetained(List<TopicFilter> filters) {
         for (TopicFilter filter : filters) {
@@ -115,7 +117,10 @@ public final class SubscribeFlow {
         return false;
     }
 
-    /** The packet waits behind others, and that counts towards its deadline. */
+    /**
+     * The packet waits behind others, and that counts towards its deadline.
+     * See {@code PacketOrderTest#theDeadlineOfAWaitingSubscribeEndsWithItsSuback}.
+     */
     public void onQueued(Subscribe packet) {
         PendingSubscribe pending = new PendingSubscribe(packet, this::decided);
 
@@ -140,6 +145,8 @@ public final class SubscribeFlow {
     }
 
     private void start(PendingSubscribe pending) {
+        // A packet does not begin before the last slice of an earlier packet, nor while a whole slice is undecided.
+        // (ManySubscriptionsTest#aSlowSubscribeThatAdvancesIsAnsweredBeforeLaterOnes)
         boolean mayBegin = hasRoom() && firstWithSlice() == null;
         unanswered.add(pending);
         requests.add(pending.requests.size() * REQUEST_SIZE);
@@ -204,7 +211,11 @@ public final class SubscribeFlow {
         return unanswered.stream().map(PendingSubscribe::rest).toList();
     }
 
-    /** Changes with each slice of filters that begins late, or whose retained messages are read. */
+    /**
+     * Changes with each slice of filters that begins late, or whose retained messages are read. Progress starts the
+     * deadline again, or a large SUBSCRIBE could never finish.
+     * See {@code ManySubscriptionsTest#aSlowSubscribeThatAdvancesIsAnsweredBeforeLaterOnes}.
+     */
     private int progress() {
         int read = 0;
         for (PendingSubscribe pending : unanswered) {
@@ -229,7 +240,9 @@ public final class SubscribeFlow {
 
     private void timedOut(PendingSubscribe pending, int waits) {
         if (pending.retained != null) {
-            pending.retained.giveUp(); // they follow the SUBACK
+            // Only the retained messages are missing. They follow the SUBACK, so that the later packets of the client
+            // go on. (PacketOrderTest#aPublishIsStoredWhileRetainedMessagesWaitForTheMetadata)
+            pending.retained.giveUp();
             return;
         }
         List<Request> open = pending.requests.stream()
@@ -258,7 +271,9 @@ public final class SubscribeFlow {
             return;
         }
         RetainedSender.Prefetch prefetch = delivery.prefetchRetained(retainedOfClient());
-        Set<SubscriptionState> added = new LinkedHashSet<>(1); // the packet may repeat a filter
+        // The packet may repeat a filter, and its retained messages are sent once.
+        // (SubscribeFlowTest#storesARepeatedFilterOfOnePacketOnce)
+        Set<SubscriptionState> added = new LinkedHashSet<>(1);
         for (Request request : pending.requests) {
             SubscriptionState subscription = request.subscription;
             if (ReasonCode.isError(request.code) || subscription == null || subscription.delivery == null) {
@@ -307,7 +322,9 @@ public final class SubscribeFlow {
                 request.subscription.confirmed();
             }
         }
-        connection.execute(() -> answered(next)); // behind the task that sends them
+        // Behind the task that sends the retained messages, or the next SUBACK would overtake them.
+        // (PacketOrderTest#subscribesRunInParallelAndAreAnsweredInOrder)
+        connection.execute(() -> answered(next));
     }
 
     private void answered(PendingSubscribe pending) {

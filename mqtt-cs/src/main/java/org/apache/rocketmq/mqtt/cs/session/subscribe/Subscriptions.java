@@ -97,6 +97,8 @@ public final class Subscriptions {
         if (subscription.delivery != null) {
             subscription.delivery.routed();
         }
+        // The subscription has ended while its route was being added, so end() had no route to remove.
+        // (SubscribeFlowTest#removesPendingRoutesAtTheEndOfTheSession)
         if (subscription.ended) {
             removeRoute(subscription);
         }
@@ -121,7 +123,11 @@ public final class Subscriptions {
         }
     }
 
-    /** Restricts subscriptions to the present rules. Ends those that they forbid, unless the session is being parked. */
+    /**
+     * Restricts subscriptions to the present rules, and ends those that they forbid. A session that is being parked has
+     * sent its last changes, so it leaves that end to the next gateway.
+     * See {@code ChangedRightsTest#theNextGatewayEndsASubscriptionThatIsForbiddenDuringTheParking}.
+     */
     public void withdrawForbidden(BooleanSupplier isParking) {
         ending.values().forEach(this::restrict);
         Slices.forEach(
@@ -150,6 +156,7 @@ public final class Subscriptions {
                 || (permissions.maySubscribe(person, exact, qos)
                         && (!isReplayed || permissions.mayReplay(person, exact, qos)))
                 // a rule can allow a filter without allowing each of its topics as a filter
+                // (ChangedRightsTest#repeatsAMessageOfAFilterThatIsAllowedOnlyAsAWhole)
                 || subscriptions.values().stream()
                         .filter(each -> !isReplayed || ReplayFilter.isOne(each.filter.value()))
                         .anyMatch(each -> {
@@ -211,6 +218,7 @@ public final class Subscriptions {
     /**
      * Stores the subscriptions that are not finished when a persistent session ends. Many clients do not subscribe again
      * if their session is present.
+     * See {@code PacketOrderTest#packetsBeforeADisconnectTakeEffectIfTheClientReturnsAtOnce}.
      *
      * @return the filters that have no start point yet, and are stored with the last known ends of the logs
      */
@@ -238,6 +246,8 @@ public final class Subscriptions {
                     unstarted.add(subscription.filter);
                 }
             }
+            // The retained messages were not read yet, and the client may not subscribe again. So the next connection
+            // sends them. (RetainedAfterReconnectTest#aSubscriptionWithoutASubackGetsThemToo)
             if (subscription.lacksRetained()) {
                 context.writer()
                         .retainedProgressed(
@@ -253,6 +263,7 @@ public final class Subscriptions {
     /**
      * A stored subscription delivers until its end is stored. If that write is lost, the next connection has it again, and
      * its messages would follow later ones of other filters.
+     * See {@code MetadataOutageTest#aSubscriptionDeliversUntilItsEndIsStored}.
      *
      * @return reason codes for the UNSUBACK, one for each filter
      */

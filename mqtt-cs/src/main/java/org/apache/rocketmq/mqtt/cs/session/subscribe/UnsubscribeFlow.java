@@ -112,7 +112,10 @@ public final class UnsubscribeFlow {
         CompletionStage<Void> unused = flushOrClose().whenComplete((done, fault) -> stored(next, count));
     }
 
-    /** Writes the changes of the session, and closes the connection if that takes too long for an UNSUBSCRIBE. */
+    /**
+     * Writes the changes of the session, and closes the connection if that takes too long for an UNSUBSCRIBE.
+     * See {@code MetadataOutageTest#closesIfAnUnsubscribeIsNotStoredInTimeAndStoresItLater}.
+     */
     public CompletionStage<Void> flushOrClose() {
         Future<?> timer = connection.schedule(
                 () -> connection.close(DisconnectReason.UNSUBSCRIBE_FAILED, "the metadata does not store it"), timeout);

@@ -45,7 +45,7 @@ final class ManySubscriptionsTest {
         assertThat(gateway.gauge("mqtt_subscriptions")).isEqualTo(Slices.SIZE);
 
         while (fakes.writes.size() > 0) {
-            gateway.pass(Duration.ofSeconds(3));
+            gateway.pass(Duration.ofSeconds(4)); // one time-out of the metadata for each slice
             fakes.writes.carryOut(0);
             gateway.run();
         }
