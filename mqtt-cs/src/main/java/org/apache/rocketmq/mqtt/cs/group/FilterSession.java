@@ -94,8 +94,11 @@ final class FilterSession extends GroupSession {
     }
 
     /**
-     * Empties the stored session if the group has ended: the metadata does not tell a group when the last stored session
-     * with its subscription ends. The routes of this gateway are at least as new as the claim.
+     * Empties the stored session if the group has ended: the metadata does not tell a group when the last stored
+     * session with its subscription ends. The routes of this gateway are at least as new as the claim, so they show
+     * whether a stored member still waits for the backlog.
+     * See {@code EmptyGroupTest#endsWithTheStoredSessionOfItsLastMember}.
+     * See {@code EmptyGroupTest#waitsForAStoredMemberThatIsAway}.
      */
     private List<SessionChange> firstChanges(SessionState stored) {
         if (!Flag.WITHOUT_CONNECTED_MEMBER.isIn(stored)) {
@@ -205,8 +208,11 @@ final class FilterSession extends GroupSession {
 
     @Override
     public void send(OutgoingMessage outgoing) {
+        // Only a handover stores messages of QoS 0 as in flight, so that none is lost when a holder stops. If that
+        // handover has expired, or another holder has used it, a member may have had the message [MQTT-4.3.1-1].
+        // (GroupMoveTest#movesAndStopsAtAnyMomentChangeNothing)
         if (outgoing.isRepeated() && outgoing.message().qos() == Qos.AT_MOST_ONCE && !wasHandedOver) {
-            delivery().pubComp(outgoing.packetId()); // of an earlier handover: a member may have had it [MQTT-4.3.1-1]
+            delivery().pubComp(outgoing.packetId());
         } else {
             passToMembers(outgoing, outgoing.expiresAtMillis(), outgoing.isRepeated(), 0);
         }

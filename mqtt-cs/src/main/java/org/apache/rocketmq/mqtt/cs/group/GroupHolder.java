@@ -191,6 +191,12 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         checkUse();
     }
 
+    /**
+     * The group closes when its last member on this gateway leaves, unless it is in use in one of these ways. Members
+     * on other gateways would lose their holder, and a member that moves would lose its messages or their order.
+     * See {@code RemoteMembersTest#aGatewayKeepsTheGroupWhileOthersHaveMembers}.
+     * See {@code GroupMoveTest#theGroupOfTheOnlyGatewayWaitsForItsMember}.
+     */
     private void checkUse() {
         setUsedElsewhere(
                 !closed && (remote.exist() || expected.exist() || session.dyingCount() > 0 || rules.isAlwaysHeld()));
@@ -207,6 +213,9 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     boolean handle(String node, GroupCall call) {
         if (call instanceof GroupCall.Members members) {
             changeRemote(() -> remote.update(node, members));
+            // After a yes, the other gateway sends its SUBACK. If the session were not ready, it could start behind a
+            // message that is published after that SUBACK. A list without members is a search for the holder, which we
+            // can answer at once. (OtherGatewayTest#membersOfAnotherGatewayWaitUntilTheSessionIsReady)
             return joining == null || members.members().isEmpty();
         } else if (call instanceof GroupCall.Answers answers) {
             remote.answered(node, answers.answers());
@@ -298,10 +307,14 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     @Override
     public void lost(GroupSession ended, End reason) {
+        // The claim of the next session ends the present session, as the claim of another gateway would. That is no
+        // loss of the group, and the members must stay. (SharedGroupTest#theStoreKnowsAllMessagesBeforeMembersTakeThem)
         boolean isReplaced = next != null && ended != next;
         if (!closed && !isReplaced) {
             stop();
-            session.close(reason, null); // still open if the one that was to replace it has failed
+            // If the next session has failed before its claim, the present session is still open, and would keep the
+            // claim without a holder. (SharedGroupTest#aGroupThatCannotBeClaimedAgainIsGivenUp)
+            session.close(reason, null);
             onLost.run();
         }
     }
@@ -367,6 +380,9 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     private void confirmStop(GroupMember member) {
         if (!name.isQueue()) {
+            // The member takes the confirmation as the end of its messages. Messages that were chosen for it before the
+            // stop may still wait for their task, so they go first.
+            // (OtherGatewayTest#confirmsAStopBehindTheLastMessages)
             if (willSend) {
                 dispatcher.sendToMembers();
             }
@@ -390,9 +406,15 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     private void left(GroupMember member, boolean hasUnknownResult) {
         if (joining != null) {
             joinStopped.remove(member);
-            joining.remove(member); // it has got nothing
+            // The member leaves before the session is ready. It would otherwise join afterwards, and get messages that
+            // it never answers. (SharedGroupTest#aMemberThatLeavesBeforeTheGroupIsReadyGetsNoMessages)
+            joining.remove(member);
             return;
         }
+        // A member takes a message of QoS 2 over with a write that removes the message from the group's stored session.
+        // This member has left without the answer to such a write. If we gave the message to another member, two
+        // clients could get it; if we dropped it, no client might. Only a new claim shows what the store has.
+        // (SharedGroupTest#anAcknowledgementCountsWhileTheGroupBeginsAgain)
         boolean mustBeginAgain =
                 hasUnknownResult && (member.isStored() || member.qos() == Qos.EXACTLY_ONCE) && next == null;
         if (mustBeginAgain) {
@@ -407,8 +429,10 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     }
 
     /**
-     * Replaces the session. With a new claim the stored state is certain: later changes for the old one have no effect. All changes are
-     * stored first: otherwise a message of QoS 2 could leave the group and not reach a client without a stored session.
+     * Replaces the session. With a new claim the stored state is certain: later changes for the old claim have no
+     * effect. All changes are stored first: otherwise a message of QoS 2 could leave the group and not reach a client
+     * without a stored session.
+     * See {@code SharedGroupTest#theStoreKnowsAllMessagesBeforeMembersTakeThem}.
      */
     private void beginAgain() {
         FilterSession started = new FilterSession(name, loop, this);
@@ -427,7 +451,10 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     public void finished(GroupMessage message) {
         finishedInSecond++;
         session.finished(message);
-        if (next != null) { // the present session may have ended
+        // The claim of the next session may have ended the present session, which then stores nothing. The next session
+        // would find the message in flight, and deliver it again.
+        // (SharedGroupTest#anAcknowledgementCountsWhileTheGroupBeginsAgain)
+        if (next != null) {
             next.finishedEarly(message);
         }
     }
@@ -475,12 +502,20 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         finish(stored.toCompletableFuture(), then, FINISH_MILLIS);
     }
 
+    /**
+     * During an upgrade there is no handover: a gateway of an earlier release would neither read it, nor report which
+     * messages its members keep.
+     * See {@code RemoteGroupTest#duringAnUpgradeTheNextHolderGetsNoNewKindOfRequest}.
+     */
     private boolean handsOver() {
         return !name.isQueue() && (remote.exist() || expected.exist()) && loop.canHandOver();
     }
 
     private void finish(CompletableFuture<Void> stored, Runnable then, long millisLeft) {
         boolean isStoring = !stored.isDone() && loop.ports().nodes().isLeaseSure();
+        // Members on other gateways may still acknowledge their messages. If we closed at once, these messages would
+        // stay in flight for the next holder, which repeats them unless it gets a handover.
+        // (OtherGatewayTest#aHolderThatStopsWaitsUntilItsMembersHaveAnswered)
         boolean isIdle = !dispatcher.waitsForMembers() && session.dyingCount() == 0 && next == null;
         if (closed || (!isStoring && (millisLeft <= 0 || isIdle))) {
             then.run();
@@ -495,6 +530,8 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         if (closed) {
             return;
         }
+        // An abandoned group may end at once, with its backlog. A gateway that we cannot reach may still have members,
+        // which would lose these messages. (EmptyGroupTest#waitsForAMemberWhoseGatewayIsOutOfReach)
         boolean isAbandoned = joining == null && !remote.mayExist() && !expected.exist();
         stop();
         if (handsOver()) {

@@ -36,7 +36,11 @@ final class GroupPeers {
         this.nodes = nodes;
     }
 
-    /** No number is used twice: the holder's messages for a member that has left may still be on their way. */
+    /**
+     * No number is used twice: the holder's messages for a member that has left may still be on their way, and a new
+     * member with its number would get them.
+     * See {@code RemoteGroupTest#aNewMemberGetsNoLateMessageForOneThatHasLeft}.
+     */
     long newMemberNumber() {
         return lastMember.incrementAndGet();
     }

@@ -132,8 +132,11 @@ public final class LocalGroup implements SharedGroup {
     }
 
     private void search() {
+        // The group was closed during the pause, and new members may have opened it again on this gateway. A search is
+        // a list without members, so the holder would drop these new members, and give their messages to others.
+        // (GroupMoveTest#aGroupThatWasClosedDuringItsSearchDoesNotTakeMessagesFromLaterMembers)
         if (closed) {
-            return; // the question names no members, so the holder would drop those that have joined here since
+            return;
         }
         searching = true;
         asking = true;
@@ -184,6 +187,9 @@ public final class LocalGroup implements SharedGroup {
 
     private void lost() {
         LOG.debug("group={} lost", name);
+        // The members tell the next holder which messages they keep, so that it does not repeat them. A holder of an
+        // earlier release would not understand that request.
+        // (OtherGatewayTest#tellsTheNextHolderWhatAMemberKeepsIfAllGatewaysUnderstandThat)
         if (connection != null && !name.isQueue() && loop.canHandOver()) {
             Map<GroupMember, List<GroupConnection.Notice>> unconfirmed =
                     connection.unconfirmed().stream().collect(Collectors.groupingBy(GroupConnection.Notice::member));
@@ -242,6 +248,10 @@ public final class LocalGroup implements SharedGroup {
     @Override
     public void leave(GroupMember member, boolean hasUnknownResult) {
         Membership membership = known.get(member);
+        // If this is the last member here, its last answers may not have reached the holder yet. A closed group would
+        // refuse the holder's next request first, or never send the answers that wait for a holder. The holder would
+        // give acknowledged messages to other members. (RemoteMembersTest#theLastAcknowledgementsOfASlowGatewayCount)
+        // (GroupMoveTest#anotherMemberGetsWhatAMemberLeavesUnacknowledgedAfterItsMove)
         boolean staysOpen = connection instanceof RemoteGroup || (membership != null && membership.isRejoining());
         leave(member, group -> group.leave(member, hasUnknownResult), staysOpen);
     }
@@ -332,8 +342,14 @@ public final class LocalGroup implements SharedGroup {
         } else if (connection instanceof RemoteGroup remote) {
             return remote.handle(node, call) ? GroupAnswer.YES : GroupAnswer.NO;
         } else if (asking && peers.self().compareTo(node) < 0) {
-            return GroupAnswer.WAIT; // if two gateways search, the first by name takes the group
+            // Two gateways search at once, and the first by name takes the group. If both answered no, both would
+            // search again, and might meet again each time.
+            // (RemoteMembersTest#oneGatewayTakesAGroupWithWhichBothBeginAtOnce)
+            return GroupAnswer.WAIT;
         }
+        // After our no, the caller may take the group. Its own answer to our search may be an earlier no that is still
+        // on its way. If we trusted that answer, our claim would end the caller's session.
+        // (OtherGatewayTest#doesNotTakeAGroupThatItHasLeftToAnotherSearchingGateway)
         mustSearchAgain = true;
         return GroupAnswer.NO;
     }

@@ -43,6 +43,9 @@ final class Membership {
 
     void join(GroupConnection group) {
         connection = group;
+        // A member that rejoins is stopped until the holder has its postponed answers and knows what it keeps.
+        // Otherwise it could get new messages before older messages that it must be given again.
+        // (GroupMoveTest#aSlowMemberGetsEachMessageOnceWhileItMovesAndEachHolderStops)
         group.join(member, order, isStopped || isRejoining, () -> {
             if (isRejoining) {
                 rejoined(group);
@@ -71,6 +74,9 @@ final class Membership {
     void awaitNextHolder(List<Notice> unconfirmed) {
         disconnect();
         isRejoining = true;
+        // The last holder may not have got the member's last answers. The member does not name these messages as kept,
+        // so the next holder would deliver them again.
+        // (OtherGatewayTest#repeatsAnUnconfirmedAcknowledgementToTheNextHolder)
         postponed.addAll(0, unconfirmed.stream().map(Notice::call).toList());
         member.holderLost();
     }
@@ -97,6 +103,9 @@ final class Membership {
 
     /** @param then called when the holder has been told everything */
     void leave(Consumer<GroupConnection> last, Runnable then) {
+        // The member has nothing to tell the next holder. If it waited for that holder, the group would stay open on
+        // this gateway, and could claim the session for a member that has left.
+        // (RemoteGroupTest#takesTheGroupOfAGatewayThatHasLostItsLease)
         if (postponed.isEmpty()) {
             isRejoining = false;
         }

@@ -122,7 +122,11 @@ final class RemoteGroup implements GroupConnection {
         membersChanged();
     }
 
-    /** Tells the change as soon as the last list is answered: thousands of members may join together. */
+    /**
+     * Tells the change as soon as the last list is answered. Each list names all members, and thousands of members may
+     * join together, so a list for each change would flood the link.
+     * See {@code RemoteGroupTest#tellsManyNewMembersTogether}.
+     */
     private void membersChanged() {
         if (syncing) {
             mustSyncAgain = true;
@@ -213,6 +217,9 @@ final class RemoteGroup implements GroupConnection {
 
     /** The holder gives messages to a member here. Returns false for other requests, and for those of a former holder. */
     boolean handle(String caller, GroupCall call) {
+        // A former holder may not know yet that it has lost the group. The present holder gives the same messages out,
+        // and would get the answers that are meant for the former holder.
+        // (OtherGatewayTest#refusesTheRequestsOfAFormerHolder)
         if (!isHeldBy(caller)) {
             return false;
         } else if (call instanceof GroupCall.Give give) {
@@ -271,9 +278,11 @@ final class RemoteGroup implements GroupConnection {
     }
 
     /**
-     * Whether a message must go back behind one that could not be read. A queue gives its next messages to the other
-     * consumers meanwhile, and one of them then gets the returned messages after newer ones. So a broker that cannot be
-     * read must not make the messages of other brokers go back.
+     * Whether a message must go back behind a message that could not be read. A small message comes with its content,
+     * and would otherwise overtake that message. A queue gives its next messages to the other consumers meanwhile, and
+     * one of them then gets the returned messages after newer ones. So a broker that cannot be read must not make the
+     * messages of other brokers go back.
+     * See {@code RemoteMembersTest#messagesDoNotOvertakeOneThatCannotBeRead}.
      */
     private boolean followsUnread(RemoteMember remote, Entry entry) {
         return remote.unread.stream()
@@ -294,7 +303,8 @@ final class RemoteGroup implements GroupConnection {
             answer(new Answer(remote.number, null, entry));
         } else {
             Claim group = new Claim(name.session(), entry.epoch());
-            // the other gateway gives no expired messages
+            // The holder gives no expired messages. The way to this gateway must not use up a lifetime of 0 seconds.
+            // (RemoteGroupTest#aMemberGetsAMessageWithoutLifetime)
             long expiresAt =
                     Expiry.whileConnected(stored.get().head(), loop.host().millis());
             remote.member.take(List.of(new GroupMessage(
@@ -335,7 +345,10 @@ final class RemoteGroup implements GroupConnection {
         send(notice, remote -> {
             remote.messages.release(message);
             answering.add(notice);
-            add(new Answer(remote.number, reason, Entry.of(message))); // now: the member may leave next
+            // Not in a later task: the member may leave in the next task, and the holder ignores the answers of a
+            // member that has left. It would give the message to another member.
+            // (RemoteMembersTest#anAcknowledgementBeforeTheEndOfAConnectionCounts)
+            add(new Answer(remote.number, reason, Entry.of(message)));
         });
     }
 

@@ -115,8 +115,10 @@ final class RemoteMembers {
         private void send(GroupCall call, int sent) {
             CompletionStage<Void> unused = peers.ask(node, call).handle((answer, fault) -> {
                 peers.arrived(node, sent);
+                // The member may not have got the messages, and would then never answer them. So it leaves, and other
+                // members get them. If its gateway is still there, the next list names the member again.
+                // (RemoteMembersTest#aGatewayThatCannotBeReachedLosesItsMessages)
                 if (fault != null || answer != GroupAnswer.YES) {
-                    // if the gateway is there, it names the member again
                     executor.execute(() -> leave(node, new GroupCall.Leave(name, known.number(), true)));
                 }
                 return null;
@@ -148,6 +150,9 @@ final class RemoteMembers {
     /** A gateway names all its members. */
     void update(String node, GroupCall.Members call) {
         Gateway gateway = gateways.get(node);
+        // A gateway that has restarted numbers its members from 1 again. We would take a new member for the old member
+        // with its number, and wait for answers to messages that it has never got.
+        // (OtherGatewayTest#aMemberOfARestartedGatewayIsNewAlthoughItHasTheSameNumber)
         if (gateway == null || gateway.incarnation != call.incarnation()) {
             if (gateway != null) {
                 leave(gateway);
@@ -249,7 +254,13 @@ final class RemoteMembers {
         }
     }
 
-    /** To be called once per second. */
+    /**
+     * To be called once per second. If the members of a dead gateway have full windows, we send them nothing that could
+     * fail, and they would keep their messages for ever. Silence alone removes no member, because a slow gateway may
+     * still deliver its messages.
+     * See {@code OtherGatewayTest#aSilentGatewayLosesItsMessagesUnlessItNamesItsMembersAgain}.
+     * See {@code RemoteMembersTest#aMemberKeepsItsMessagesWhileItsGatewayIsSlow}.
+     */
     void askSilent() {
         long now = clock.getAsLong();
         gateways.forEach((node, gateway) -> {
@@ -267,6 +278,9 @@ final class RemoteMembers {
                 .whenCompleteAsync(
                         (answer, fault) -> {
                             gateway.isAsked = false;
+                            // A list of members that has arrived since our question takes another connection, and may
+                            // be newer than the answer. Its members would lose messages that they work on.
+                            // (OtherGatewayTest#aSilentGatewayLosesItsMessagesUnlessItNamesItsMembersAgain)
                             if (answer != GroupAnswer.YES && gateway.heardAt == heardAt) {
                                 leave(gateway);
                                 removeEmptyGateways();

@@ -175,7 +175,10 @@ public final class SharedGroups {
             return (entry == null ? none : entry.group.report(node))
                     .thenCompose(answer -> peers.afterRequests(node, call.group(), answer));
         }
-        // After a refusal the holder drops the member, and would ignore its last acknowledgements.
+        // The last member here has acknowledged and left, and the holder gives it another message before it knows that.
+        // Our refusal takes the holder's connection, and could overtake the acknowledgements on our own. The holder
+        // would drop the member, ignore its acknowledgements, and repeat its messages.
+        // (OtherGatewayTest#refusesMessagesOnlyAfterTheHolderHasHandledItsEarlierRequests)
         return (entry == null ? none : entry.group.answer(node, call))
                 .thenCompose(answer -> answer == GroupAnswer.NO && call instanceof GroupCall.Give
                         ? peers.afterRequests(node, call.group(), answer)

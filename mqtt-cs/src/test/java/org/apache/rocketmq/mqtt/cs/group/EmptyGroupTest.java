@@ -110,4 +110,15 @@ final class EmptyGroupTest {
         send(two, Bytes.disconnect());
         assertThat(whatANewMemberGets(SHARED)).containsExactly("new");
     }
+
+    @Test
+    void waitsForAMemberWhoseGatewayIsOutOfReach() {
+        TestClient one = member(here, "one", false, SHARED);
+        member(gateways.there, "two", false, SHARED);
+        fakes.cluster.cut("here", "there");
+        store("first");
+        store("second"); // one of these does not reach the other gateway
+        send(one, Bytes.disconnect());
+        assertThat(whatANewMemberGets(SHARED)).contains("waiting");
+    }
 }

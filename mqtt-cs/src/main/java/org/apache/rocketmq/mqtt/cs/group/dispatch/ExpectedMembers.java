@@ -114,6 +114,9 @@ public final class ExpectedMembers {
     public void moves(GroupMember member, Kept kept, Duration patience) {
         dispatcher.setAway(member);
         Early arrived = early.remove(kept.move());
+        // The member has reached its new gateway, and has joined from there, before its old gateway has reported the
+        // move. A substitute would keep its messages for an arrival that is over.
+        // (GroupDispatcherTest#aMemberThatArrivesBeforeItsMoveIsKnownKeepsItsMessagesAndTheirOrder)
         if (arrived != null) {
             dispatcher.assign(arrived.member, kept);
         } else {
@@ -156,6 +159,9 @@ public final class ExpectedMembers {
         long now = clock.getAsLong();
 
         new TreeMap<>(expected).forEach((move, each) -> {
+            // A client may never arrive, and its messages would stay reserved. The members of the last holder have no
+            // deadline: a slow gateway may still deliver their messages, so only the reports end that wait.
+            // (GroupMoveTest#anotherMemberGetsTheMessagesOfOneThatNeverArrives)
             if (move != Kept.NO_MOVE && now - each.deadline >= 0) {
                 end(move);
             }
@@ -163,7 +169,12 @@ public final class ExpectedMembers {
         checkOrder();
     }
 
-    /** Suspends the dispatcher while earlier messages may come back. */
+    /**
+     * Suspends the dispatcher while earlier messages may come back: from the members of the last holder, or from the
+     * old connection of a member that has arrived early. Later messages would overtake them.
+     * See {@code GroupDispatcherTest#theNextHolderGivesNoMessageWhileEarlierOnesMayComeBack}.
+     * See {@code GroupDispatcherTest#aMemberThatArrivesBeforeItsMoveIsKnownKeepsItsMessagesAndTheirOrder}.
+     */
     public void checkOrder() {
         boolean awaitsAnswers = inherited != null
                 && expected.containsKey(Kept.NO_MOVE)
@@ -178,6 +189,8 @@ public final class ExpectedMembers {
 
     /** The other gateways have reported all members and moves that they had at this time of the clock. */
     public void reported(long nanos) {
+        // Reports that we have asked for before the arrival of a member say nothing about its move.
+        // (GroupDispatcherTest#waitsForAnUnknownMoveUntilTheGatewaysHaveReported)
         early.values().removeIf(each -> nanos - each.since > 0);
         if (nanos - inheritedAt > 0) {
             end(Kept.NO_MOVE);

@@ -139,16 +139,24 @@ public final class GroupDispatcher {
 
     /** The group's session has received a message, perhaps again after it was resumed. */
     public void dispatch(GroupMessage message) {
+        // close() has released all messages. Nothing would release this message, so it would count for the gateway's
+        // memory for ever. (GroupDispatcherTest#aMessageAfterTheEndTakesNoMemory)
         if (isClosed) {
             message.content().release();
             return;
         }
         PendingMessage known = unfinished.get(message.source());
+        // The group's session has begun again, and delivers a message that we still have, perhaps at a member. As a new
+        // message, it would be given out twice. Only its claim and its packet ID change.
+        // (SharedGroupTest#anAcknowledgementCountsWhileTheGroupBeginsAgain)
         if (known != null) {
             GroupMessage before = known.message;
-            known.message = message.with(before.content()); // a member still has it
+            known.message = message.with(before.content());
             message.content().release();
-            if (before.packetId() != message.packetId()) { // in flight twice: sent again, and read again
+            // The session has the message in flight twice: it has sent it again, and read it again. The member's answer
+            // finishes only the later packet ID, so the earlier ID would stay in flight.
+            // (GroupDispatcherTest#aMessageWithTwoPacketIdsIsGivenOnceAndFinishedWithBoth)
+            if (before.packetId() != message.packetId()) {
                 output.finished(before);
             }
             return;
@@ -167,7 +175,11 @@ public final class GroupDispatcher {
         output.setWritable(false);
     }
 
-    /** The group's session was resumed with these messages in flight. Others of QoS 2 belong to members' sessions now. */
+    /**
+     * The group's session was resumed with these messages in flight. If a message of QoS 2 is not among them, a member
+     * has taken it over before the new claim. If we kept that message, a second client could get it.
+     * See {@code GroupDispatcherTest#aMessageOfQos2ThatHasLeftTheStoredSessionGoesToNoOtherMember}.
+     */
     public void resumed(Set<Delivery.Source> inflight) {
         for (PendingMessage pending : List.copyOf(unfinished.values())) {
             if (pending.message.qos() == Qos.EXACTLY_ONCE && !inflight.contains(pending.message.source())) {
@@ -185,7 +197,11 @@ public final class GroupDispatcher {
         }
     }
 
-    /** These messages belong to the member. Those that another member works on stay with that one. */
+    /**
+     * These messages belong to a member that has moved, or had another holder. If the member comes late, another member
+     * may work on a message already. That message stays there; otherwise both members could be sent it.
+     * See {@code GroupDispatcherTest#aMemberThatReturnsDoesNotTakeAMessageFromAnotherMember}.
+     */
     void assign(GroupMember member, SharedGroup.Kept kept) {
         Set<Delivery.Queued> again = Set.copyOf(kept.again());
         MemberState state = stateOf(member);
@@ -259,6 +275,9 @@ public final class GroupDispatcher {
         PendingMessage pending = unfinished.get(source);
         MemberState state = stateOf(member);
         if (state != null) {
+            // Any acknowledgement shows that the client works again, also if another member has finished that message
+            // meanwhile. Otherwise a silent member would never get messages again.
+            // (SharedGroupTest#aSilentMemberLosesItsMessagesToAnother)
             state.silent = false;
         }
         if (pending != null) {
@@ -320,16 +339,25 @@ public final class GroupDispatcher {
     void returned(GroupMember member, Delivery.Queued source, Reason reason) {
         PendingMessage pending = unfinished.get(source);
         MemberState state = stateOf(member);
+        // A silent member reports a message at each time-out, also after we have given that message to another member.
+        // Such a report must not take the message from its new member.
+        // (SharedGroupTest#aSilentMemberLosesItsMessagesToAnother)
         if (pending == null
                 || state == null
                 || pending.holder == null
                 || (pending.holder != state && !pending.holder.isAway)) {
             return;
         }
-        if (reason == Reason.SILENT && state.hasSkipped(pending)) { // the client works on, so it gets further messages
+        // The client has acknowledged a later message, so it works, and has only skipped this message. As a silent
+        // member it would get nothing more, and would have nothing left that it acknowledges.
+        // (SharedGroupTest#aMemberThatSkipsOneMessageGetsFurtherOnesAndLosesThatOneToAnother)
+        if (reason == Reason.SILENT && state.hasSkipped(pending)) {
             pending.skipped(state);
+            // No other member can take the message, and a second copy would fill more of this window. The member
+            // reports the next time-out too, when another member may have joined.
+            // (SharedGroupTest#aMemberThatSkipsOneMessageGetsFurtherOnesAndLosesThatOneToAnother)
             if (members.stream().noneMatch(pending::isNewTo)) {
-                return; // a second copy would take more of its window; the member reports the time-out again
+                return;
             }
         } else if (reason == Reason.SILENT) {
             state.silent = true;
@@ -390,7 +418,10 @@ public final class GroupDispatcher {
         findOpen();
         chooser.left(state);
         for (PendingMessage pending : List.copyOf(state.held)) {
-            if (hasUnknownResult && pending.message.qos() == Qos.AT_MOST_ONCE) { // [MQTT-4.3.1-1]
+            // [MQTT-4.3.1-1] The member's gateway may have sent the message before we lost that gateway, and QoS 0
+            // allows no second delivery.
+            // (GroupDispatcherTest#aMessageOfQos0IsGivenAgainOnlyIfItWasCertainlyNotSent_MQTT_4_3_1_1)
+            if (hasUnknownResult && pending.message.qos() == Qos.AT_MOST_ONCE) {
                 finish(pending);
             } else {
                 release(pending);
@@ -456,13 +487,20 @@ public final class GroupDispatcher {
                 give(next, key, state);
                 isFree = isAnyFree();
             } else if (key != null) {
-                heldKeys.add(key); // later messages with the key must not overtake this one
+                // The message waits, for example because the member with its key has refused it. That member could take
+                // a later message with the key, which would overtake this message.
+                // (GroupDispatcherTest#anOrderedGroupDoesNotGiveARefusedMessageToTheSameMemberAgain)
+                heldKeys.add(key);
             } else if (!mayOvertake && !next.avoidsMembers()) {
                 break;
             }
         }
         boolean readsAhead = rules.review();
-        // a message that a free member refused waits for another, and must not stop the group
+        // The session usually reads on only when no message waits. But a message may wait for a certain member: the
+        // member with its key, or a member that has not refused it. The free members would be idle until that member
+        // answers, so the session reads on, up to a limit.
+        // (GroupDispatcherTest#anOrderedGroupReadsOnWhileAMessageWaitsForItsMember)
+        // (GroupDispatcherTest#aRefusedMessageDoesNotStopTheGroupWhileItWaitsForABusyMember)
         boolean mayGoOn = mayOvertake || waiting.isEmpty() || waiting.stream().allMatch(PendingMessage::avoidsMembers);
         output.setWritable(readsAhead || (isFree && waiting.size() < (mayGoOn && memory.mayGrow() ? MAX_WAITING : 1)));
     }
@@ -499,6 +537,9 @@ public final class GroupDispatcher {
 
     /** Ends the delivery of messages that no member accepts. */
     private void finishRefused() {
+        // While all members are stopped, "each open member has refused it" is true of any message. We would drop a
+        // message that a stopped member accepts later.
+        // (GroupDispatcherTest#aRefusedMessageWaitsWhileAllMembersAreStopped)
         if (!refused.isEmpty() && !open.isEmpty()) {
             refused.stream()
                     .filter(pending -> pending.holder == null && pending.refusedBy.containsAll(open))
@@ -513,12 +554,20 @@ public final class GroupDispatcher {
 
         KeyAssignment assignment = key == null ? null : assignments.get(key);
         if (assignment != null) {
+            // The member with the key may have refused this very message, and would refuse it again and again. The
+            // message waits until that member has finished the other messages of the key.
+            // (GroupDispatcherTest#anOrderedGroupDoesNotGiveARefusedMessageToTheSameMemberAgain)
             boolean isPossible = !pending.avoidsMembers() || possible.contains(assignment.holder);
             return assignment.holder.hasRoom() && isPossible ? assignment.holder : null;
         }
         return possible.isEmpty() ? null : chooser.choose(possible, pending.message.head());
     }
 
+    /**
+     * A member that has skipped a message would probably skip it again, so the message waits for another member, even
+     * for a busy member. If there is no other member, the message returns, or it would wait for ever.
+     * See {@code GroupDispatcherTest#aSkippedMessageReturnsToItsMemberOnlyIfThereIsNoOther}.
+     */
     private List<MemberState> possibleMembers(PendingMessage pending) {
         boolean hasChoice = open.stream().anyMatch(pending::isNewTo);
         return open.stream()
@@ -528,9 +577,10 @@ public final class GroupDispatcher {
     }
 
     private void give(PendingMessage pending, @Nullable String key, MemberState state) {
-
         hold(pending, key, state);
         chooser.given(state);
+        // The member fell silent with this message, and now answers again. Its connection still has the message in
+        // flight, so the client would get a second copy. (GroupDispatcherTest#aMemberThatAnswersAgainGetsNoSecondCopy)
         if (!pending.inFlightAt.contains(state)) {
             state.addUnsent(pending.message);
             output.sendToMembersSoon();
@@ -558,7 +608,11 @@ public final class GroupDispatcher {
         }
     }
 
-    /** Whether a member has a message that it has not finished. */
+    /**
+     * Whether a member has a message that it has not finished. A member that is away cannot answer, so a holder that
+     * stops would wait for it in vain.
+     * See {@code GroupDispatcherTest#doesNotWaitForAMemberThatIsAway}.
+     */
     public boolean waitsForMembers() {
         return members.stream().anyMatch(state -> !state.isAway && !state.held.isEmpty());
     }

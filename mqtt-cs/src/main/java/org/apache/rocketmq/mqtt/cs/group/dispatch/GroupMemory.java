@@ -34,7 +34,11 @@ final class GroupMemory {
         return new GroupMemory(BYTES_OF_CONSUMER, BYTES_OF_QUEUE, budget);
     }
 
-    /** A member without messages ignores the budget, so that slow members cannot stop other groups. */
+    /**
+     * The slow members of another group can use up the budget, which would stop this group. So a member without
+     * messages ignores the budget. So does a message that the group has read already: it takes its memory in any case.
+     * See {@code GroupDispatcherTest#consumersGetOneMessageAtATimeUntilAnotherQueueFreesMemory}.
+     */
     boolean hasRoomFor(long bytesOfMember) {
         boolean isNextInMemory = unfinished > held;
         return bytesOfMember < maxOfMember && held < maxHeld && (bytesOfMember == 0 || isNextInMemory || mayGrow());

@@ -46,8 +46,9 @@ final class MemberChooser {
     }
 
     /**
-     * Most libraries acknowledge before the work, so the window of a member that acknowledges at once says nothing about
-     * its speed. Such members get equal shares.
+     * Most libraries acknowledge before the work, so the window of a member that acknowledges at once says nothing
+     * about its speed. Such members get equal shares.
+     * See {@code GroupDispatcherTest#membersThatAcknowledgeAtOnceGetEqualShares}.
      */
     private static @Nullable MemberState withMostRoom(List<MemberState> members) {
         MemberState best = null;

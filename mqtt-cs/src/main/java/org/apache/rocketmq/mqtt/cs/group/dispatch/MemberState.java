@@ -95,7 +95,10 @@ public final class MemberState {
     void done(PendingMessage pending, long nowNanos) {
         if (remove(pending)) {
             isQuick = nowNanos - pending.givenNanos < QUICK_NANOS;
-            if (pending.message.qos().min(member.qos()) == Qos.AT_LEAST_ONCE) { // others are done without the client
+            // The gateway finishes messages of QoS 0 and 2 without an answer of the client. If these counted, a silent
+            // client would seem to skip single messages, and would get further messages.
+            // (GroupDispatcherTest#aFinishedMessageOfQos0DoesNotShowThatTheClientWorks)
+            if (pending.message.qos().min(member.qos()) == Qos.AT_LEAST_ONCE) {
                 acknowledgedTurn = Math.max(acknowledgedTurn, pending.turn);
             }
         }

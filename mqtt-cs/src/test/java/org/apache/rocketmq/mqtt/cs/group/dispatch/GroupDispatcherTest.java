@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,6 +27,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
+import org.apache.rocketmq.mqtt.cs.deliver.memory.DeliveryMemory;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 import org.apache.rocketmq.mqtt.cs.share.Distribution;
 import org.junit.jupiter.api.Test;
@@ -465,5 +467,191 @@ final class GroupDispatcherTest {
 
         expected.reported(11);
         assertThat(dispatcher.heldBy(member)).hasSize(1);
+    }
+
+    private static GroupMessage changed(GroupMessage message, int packetId, Qos qos) {
+        return new GroupMessage(GROUP, packetId, qos, message.source(), message.content(), 0, false, 0);
+    }
+
+    private GroupMessage dispatchWith(GroupDispatcher dispatcher, Qos qos) {
+        GroupMessage next = message("a");
+        GroupMessage message = changed(next, next.packetId(), qos);
+        dispatcher.dispatch(message);
+        dispatcher.sendToMembers();
+        return message;
+    }
+
+    @Test
+    void aMessageAfterTheEndTakesNoMemory() {
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        GroupMessage late = message("a");
+        late.content().release();
+        long room = cache.budget().room(Use.GROUPS);
+        dispatcher.close();
+
+        dispatcher.dispatch(late.with(cache.keep(late.head(), late.source(), Use.GROUPS)));
+
+        assertThat(cache.budget().room(Use.GROUPS)).isEqualTo(room);
+    }
+
+    @Test
+    void aMessageWithTwoPacketIdsIsGivenOnceAndFinishedWithBoth() {
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        Member member = join(dispatcher, "member", 9);
+        GroupMessage first = dispatchWith(dispatcher, Qos.AT_LEAST_ONCE);
+
+        dispatcher.dispatch(changed(first, 7, first.qos()).with(cache.keep(first.head(), first.source())));
+        dispatcher.sendToMembers();
+        assertThat(member.has).hasSize(1);
+        acknowledge(dispatcher, member);
+
+        assertThat(finished).extracting(GroupMessage::packetId).containsExactly(first.packetId(), 7);
+    }
+
+    @Test
+    void aMessageOfQos2ThatHasLeftTheStoredSessionGoesToNoOtherMember() {
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        Member leaving = join(dispatcher, "leaving", 9);
+        dispatchWith(dispatcher, Qos.EXACTLY_ONCE);
+        GroupMessage stillStored = dispatchWith(dispatcher, Qos.EXACTLY_ONCE);
+        Member staying = join(dispatcher, "staying", 9);
+
+        dispatcher.pause();
+        dispatcher.leave(leaving, true);
+        dispatcher.resumed(Set.of(stillStored.source()));
+        dispatcher.sendToMembers();
+
+        assertThat(staying.has).extracting(GroupMessage::source).containsExactly(stillStored.source());
+    }
+
+    @Test
+    void aMemberThatReturnsDoesNotTakeAMessageFromAnotherMember() {
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        Member working = join(dispatcher, "working", 9);
+        GroupMessage message = dispatchWith(dispatcher, Qos.AT_LEAST_ONCE);
+        Member late = join(dispatcher, "late", 9);
+
+        dispatcher.assign(late, new SharedGroup.Kept(7, List.of(message.source()), List.of(message.source())));
+        dispatcher.sendToMembers();
+
+        assertThat(late.has).isEmpty();
+        assertThat(dispatcher.heldBy(working)).containsExactly(message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMessageOfQos0IsGivenAgainOnlyIfItWasCertainlyNotSent_MQTT_4_3_1_1(boolean hasUnknownResult) {
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        Member leaving = join(dispatcher, "leaving", 9);
+        dispatchWith(dispatcher, Qos.AT_MOST_ONCE);
+        Member staying = join(dispatcher, "staying", 9);
+
+        dispatcher.leave(leaving, hasUnknownResult);
+        dispatcher.sendToMembers();
+
+        assertThat(staying.has).hasSize(hasUnknownResult ? 0 : 1);
+    }
+
+    @Test
+    void anOrderedGroupReadsOnWhileAMessageWaitsForItsMember() {
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        dispatcher.keepOrder(message -> message.topic().value());
+        join(dispatcher, "busy", 1);
+        dispatch(dispatcher, "a");
+        Member free = join(dispatcher, "free", 1);
+
+        dispatch(dispatcher, "a");
+
+        assertThat(free.has).isEmpty();
+        assertThat(writable).isTrue();
+    }
+
+    @Test
+    void aRefusedMessageWaitsWhileAllMembersAreStopped() {
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        Member small = join(dispatcher, "small", 9);
+        GroupMessage large = dispatchWith(dispatcher, Qos.AT_LEAST_ONCE);
+        Member other = new Member("other", 9);
+        dispatcher.join(other, true);
+        dispatcher.stop(small);
+
+        dispatcher.returned(small, large.source(), Reason.TOO_LARGE);
+        dispatcher.start(other);
+        dispatcher.sendToMembers();
+
+        assertThat(other.has).containsExactly(large);
+    }
+
+    @Test
+    void aSkippedMessageReturnsToItsMemberOnlyIfThereIsNoOther() {
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        Member busy = join(dispatcher, "busy", 1);
+        dispatch(dispatcher, "a");
+        Member skipping = join(dispatcher, "skipping", 9);
+        dispatch(dispatcher, "b", "c");
+        GroupMessage skipped = skipping.has.remove(0);
+        acknowledge(dispatcher, skipping);
+
+        dispatcher.returned(skipping, skipped.source(), Reason.SILENT);
+        dispatcher.sendToMembers();
+        assertThat(skipping.has).isEmpty();
+
+        dispatcher.leave(busy, false);
+        dispatcher.sendToMembers();
+        assertThat(skipping.payloads()).containsExactly("a0", "b1");
+    }
+
+    @Test
+    void aMemberThatAnswersAgainGetsNoSecondCopy() {
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        Member member = join(dispatcher, "member", 9);
+        dispatch(dispatcher, "a", "a");
+        member.has.forEach(each -> dispatcher.returned(member, each.source(), Reason.SILENT));
+
+        dispatcher.done(member, member.has.get(0).source());
+        dispatcher.sendToMembers();
+
+        assertThat(dispatcher.heldBy(member)).hasSize(1);
+        assertThat(member.payloads()).containsExactly("a0", "a1");
+    }
+
+    @Test
+    void aFinishedMessageOfQos0DoesNotShowThatTheClientWorks() {
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        Member member = join(dispatcher, "member", 9);
+        GroupMessage unacknowledged = dispatchWith(dispatcher, Qos.AT_LEAST_ONCE);
+        dispatcher.done(member, dispatchWith(dispatcher, Qos.AT_MOST_ONCE).source());
+
+        dispatcher.returned(member, unacknowledged.source(), Reason.SILENT);
+        dispatch(dispatcher, "b");
+
+        assertThat(member.payloads()).containsExactly("a0", "a1");
+    }
+
+    @Test
+    void doesNotWaitForAMemberThatIsAway() {
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        Member member = join(dispatcher, "member", 9);
+        dispatch(dispatcher, "a");
+        assertThat(dispatcher.waitsForMembers()).isTrue();
+
+        dispatcher.setAway(member);
+
+        assertThat(dispatcher.waitsForMembers()).isFalse();
+    }
+
+    @Test
+    void theNextHolderGivesNoMessageWhileEarlierOnesMayComeBack() {
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        ExpectedMembers expected = new ExpectedMembers(Host.system(), dispatcher, () -> 0);
+        dispatch(dispatcher, "a", "a");
+        expected.inherit(new GroupHandover(
+                Map.of(SharedGroup.Kept.NO_MOVE, 0L), DeliveryMemory.AbsenceEnd.NONE, List.of(1, 2), List.of(1)));
+        Member member = join(dispatcher, "member", 9);
+
+        expected.reported(1);
+        dispatcher.sendToMembers();
+
+        assertThat(member.payloads()).containsExactly("a0", "a1");
     }
 }
