@@ -88,7 +88,8 @@ final class ShardReader implements ShardAssignment {
                 new SharedReaders(this::awaitsHandler, this::refreshTopic));
         Predicate<String> allowed = inShard.and(context.allowed());
         routed = new TopicReaders(context.cluster(), allowed, this::hasOwnFilters, shard, context.routedHandler());
-        direct = new TopicReaders(context.cluster(), allowed.and(context.direct()), shard, context.directHandler());
+        direct = new TopicReaders(
+                context.cluster(), allowed.and(context.direct()), topic -> false, shard, context.directHandler());
     }
 
     /** In this order, because a level stops waiting before it has its demand. */

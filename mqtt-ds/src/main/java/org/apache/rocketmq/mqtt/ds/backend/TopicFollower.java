@@ -134,7 +134,11 @@ public final class TopicFollower implements Duty {
                     pullTerms,
                     new SharedReaders());
             this.readers = new TopicReaders(
-                    cluster, each -> each.equals(topic) || (hasName(each) && topics.isServed(each)), context, handler);
+                    cluster,
+                    each -> each.equals(topic) || (hasName(each) && topics.isServed(each)),
+                    each -> false,
+                    context,
+                    handler);
         }
 
         @Override

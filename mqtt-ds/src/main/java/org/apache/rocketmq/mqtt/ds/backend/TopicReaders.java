@@ -42,12 +42,10 @@ final class TopicReaders {
     private @Nullable TopicStart allFrom;
     private boolean closed;
 
-    /** @param allowed topics to read when all are wanted */
-    TopicReaders(Cluster cluster, Predicate<String> allowed, ShardContext context, BackendMessageHandler handler) {
-        this(cluster, allowed, topic -> false, context, handler);
-    }
-
-    /** @param hasOwnStart topics for which {@link #readWithNamespace} is going to be called */
+    /**
+     * @param allowed topics to read when all are wanted
+     * @param hasOwnStart topics for which {@link #readWithNamespace} is going to be called
+     */
     TopicReaders(
             Cluster cluster,
             Predicate<String> allowed,
