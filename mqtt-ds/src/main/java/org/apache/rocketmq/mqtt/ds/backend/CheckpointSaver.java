@@ -57,7 +57,8 @@ final class CheckpointSaver {
     }
 
     private CompletionStage<Void> write() {
-        // unless the next node may already have stored its own
+        // While the lease is in doubt, the next gateway may have taken the shard and stored later checkpoints. Ours
+        // must not replace them. (ShardReaderTest#storesNoCheckpointWhileAnotherGatewayMayHaveTheShard)
         Map<String, Long> changes = assignment.isSure() ? checkpoints.unsaved() : Map.of();
         if (changes.isEmpty()) {
             return CompletableFuture.completedStage(null);

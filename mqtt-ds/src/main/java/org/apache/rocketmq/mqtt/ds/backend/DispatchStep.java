@@ -168,6 +168,7 @@ record DispatchStep(List<Dispatch> messages, Form form) {
         boolean hasRoomFor(Dispatch next, Broker broker, ReferenceStore references) {
             Dispatch first = all.get(0);
             // Without log offsets, the next reader may merge the consume queues differently.
+            // (QueueDispatcherTest#keepsTheOrderAcrossQueuesIfPullsMayShowOtherLogOffsets)
             boolean canSpanQueues = references.formats().spansQueues()
                     && references.showsLogOffsets(broker, next.stored().getTopic());
             return all.size() < Reference.MOST

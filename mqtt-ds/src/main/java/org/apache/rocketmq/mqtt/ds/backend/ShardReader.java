@@ -14,7 +14,6 @@ import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.ds.backend.topic.AgreedStartPoints;
-import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedLevels;
 import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedTopics;
 import org.apache.rocketmq.mqtt.ds.backend.topic.TopicStart;
 import org.apache.rocketmq.mqtt.ds.broker.pull.OwnMessageSkipper;
@@ -92,19 +91,20 @@ final class ShardReader implements ShardAssignment {
                 context.cluster(), allowed.and(context.direct()), topic -> false, shard, context.directHandler());
     }
 
-    /** In this order, because a level stops waiting before it has its demand. */
+    /**
+     * Another thread finds the topic of a level: the level stops waiting, and then gets its demand. If we asked for the
+     * demand first, both answers could be "no".
+     * See {@code ShardReaderTest#aReaderAwaitsTheHandlerOfATopicThatIsJustBeingFound}.
+     */
     private boolean hasOwnFilters(String topic) {
         return context.levels().isWaiting(topic) || context.levels().demandOf(topic) != null;
     }
 
     /** A SUBACK waits until this gateway has the route, but not for its reader. Any thread. */
-    private boolean awaitsHandler(String topic, Predicate<String> has) {
-        SubscribedLevels levels = context.levels();
+    boolean awaitsHandler(String topic, Predicate<String> has) {
         return has.test(routed.name())
                 ? !has.test(direct.name()) && direct.reads(topic)
-                : levels.demandOf(topic) != null
-                        || levels.demandOf(AgreedStartPoints.allBeside(topic)) != null
-                        || levels.isWaiting(topic);
+                : context.levels().demandOf(AgreedStartPoints.allBeside(topic)) != null || hasOwnFilters(topic);
     }
 
     private CompletionStage<Void> refreshTopic(String topic) {
@@ -166,11 +166,15 @@ final class ShardReader implements ShardAssignment {
         discoverTopics();
     }
 
+    /**
+     * Asks in the order of {@link #hasOwnFilters}, but a level that waits counts only if its topic may exist.
+     * See {@code ShardReaderTest#keepsTheCheckpointsOfATopicThatIsJustBeingFound}.
+     */
     private boolean isSubscribed(String topic) {
         return subscribed.has(topic)
-                || context.levels().demandOf(topic) != null // its task has not run yet
                 || (context.cluster().routes().mayExist(topic)
                         && context.levels().isWaiting(topic))
+                || context.levels().demandOf(topic) != null // its task has not run yet
                 || (subscribed.has(AgreedStartPoints.allBeside(topic))
                         && context.allowed().test(topic));
     }
@@ -233,7 +237,10 @@ final class ShardReader implements ShardAssignment {
                     .filter(each -> AgreedStartPoints.allBeside(each).equals(topic) && !isSubscribed(each))
                     .forEach(this::unsubscribedNow);
         } else if (context.cluster().routes().listed().contains(topic)) {
-            routed.readIfWanted(topic); // its namespace may have waited for a start that does not come now
+            // The topic was not read for its namespace, because it waited for the start of its own subscriptions. These
+            // have ended without a start, and the namespace's subscribers would wait for the next list of topics.
+            // (ShardReaderTest#aTopicIsReadForItsNamespaceWhenItsOwnSubscriptionEndsWithoutAStart)
+            routed.readIfWanted(topic);
         }
         if (inShard.test(topic) && !isSubscribed(topic)) {
             unsubscribedNow(topic);

@@ -429,6 +429,8 @@ public final class TopicDirectory {
     /**
      * A master answers before it has registered with the name server. The look-up then fails, or shows the broker only
      * with its slave and without a writable queue. Both are tried again.
+     * See {@code TopicDirectoryTest#findsTheQueuesOfAReturnedBrokerAlthoughTheFirstLookUpFails}.
+     * See {@code TopicDirectoryTest#findsTheQueuesOfAReturnedBrokerThatAreOnlyReadableAtFirst}.
      */
     private void findQueuesAt(Broker broker, String topic, int lookups) {
         TopicQueues known = topics.get(topic);

@@ -70,6 +70,7 @@ final class FedEntries {
         }
         // A broker that cannot open the file of a new queue drops the entry there, but keeps the entry of the feed. The
         // window would then have an offset that the queue lacks. So a queue's first entry is pulled.
+        // (SharedQueueReaderTest#anEntryOfTheFeedThatTheBrokerHasDroppedFromANewQueueTakesNoOffset)
         if (window.end() == 0 && broker.opensFilesForLightQueues()) {
             puller.step();
         } else {
@@ -131,6 +132,8 @@ final class FedEntries {
                 : reader.queue().unconfirmedFrom(window.start() == null ? start.offset() : window.end());
         List<FeedEntry> unread = new ArrayList<>(entries.size());
         for (FeedEntry each : entries) {
+            // Only a pull can place an entry whose offset in the bucket is unknown, or that is before the reader's
+            // start. (ReaderWithBucketTest#anEntryWithoutItsOffsetIsPulled)
             if (each.sighting() == null || each.position() < view.earliest) {
                 pullTo(last);
                 return;
@@ -142,6 +145,8 @@ final class FedEntries {
             puller.endTurn(false);
         } else if (shown.lacksMessage() || !mayStayEarly(unread)) {
             // The feed lacks a message of this queue, or subscribers need these entries in the window.
+            // (ReaderWithBucketTest#aGapInTheOwnQueueIsPulledAtOnce)
+            // (ReaderWithBucketTest#aMessageThatIsNotInMemoryIsConfirmedAtOnce)
             puller.want(last);
             confirm(shown, start, unread);
         } else {
@@ -149,6 +154,8 @@ final class FedEntries {
             unconfirmedAtStep = puller.steps();
             unread.forEach(each -> window.leaveUnconfirmed(each.position()));
             view.keepMessages();
+            // One timer serves all unconfirmed entries. Without it, the last entries of a queue would never be
+            // confirmed. (ReaderWithBucketTest#aQuietQueueIsConfirmedWithoutAPull)
             if (earlier == null) {
                 confirmWhenQuiet(last);
             }
@@ -156,7 +163,11 @@ final class FedEntries {
         }
     }
 
-    /** Null if there are no such entries. Also null after a step of the puller, which reads them from the broker. */
+    /**
+     * Null if there are no such entries. Also null after a step of the puller, which reads them from the broker. That
+     * pull can find entries that the feed lacks, so counting on from the old entries would give wrong offsets.
+     * See {@code ReaderWithBucketTest#theFeedGoesOnBehindAPullOfItsUnconfirmedEntries}.
+     */
     private @Nullable UnconfirmedEntries unconfirmed() {
         return unconfirmedAtStep == puller.steps() ? unconfirmed : null;
     }
@@ -165,6 +176,7 @@ final class FedEntries {
      * Where a new reader starts if the entry is confirmed; null if it has to search. The feed must have shown the
      * bucket without a gap since before the subscribers' start. A resumed subscriber may need older messages, so it
      * needs a search.
+     * See {@code ReaderWithBucketTest#aNewReaderSearchesItsStartIfTheFeedLacksEarlierEntriesOfTheBucket}.
      */
     private @Nullable Start presumedStart(FeedEntry first, long offsetGeneration) {
         Start rest = view.knownStart();
@@ -180,7 +192,10 @@ final class FedEntries {
                         offsetGeneration);
     }
 
-    /** Whether subscribers can get all messages of the entries from memory, and probably take them at once. */
+    /**
+     * Whether subscribers can get all messages of the entries from memory, and probably take them at once.
+     * See {@code ReaderWithBucketTest#eachMessageOfASlowSubscriberIsConfirmedWithoutAPull}.
+     */
     private boolean mayStayEarly(List<FeedEntry> entries) {
         return !view.isAwaited()
                 && window.messages().early().size() < MOST_UNCONFIRMED
@@ -244,6 +259,8 @@ final class FedEntries {
                         (isConfirmed, fault) -> {
                             // During the request, a subscriber may have joined that takes no early messages, or the
                             // broker may have lost its log. In any doubt, the entries are pulled.
+                            // (ReaderWithBucketTest#aListenerThatJoinsDuringAConfirmationFindsAllInTheWindow)
+                            // (ReaderWithBucketTest#aMessageInTheBucketThatTheFeedLacksIsNotPassed)
                             boolean isValid = fault == null
                                     && isConfirmed
                                     && !window.isClosed()
@@ -257,6 +274,7 @@ final class FedEntries {
     /**
      * Moves the end of the window over the entries of other queues in the bucket. If the window has messages that
      * subscribers have yet to take, it keeps them, and gets a placeholder for each such entry.
+     * See {@code ReaderWithBucketTest#theWindowKeepsItsMessagesWhenItPassesTheEntriesOfOthers}.
      */
     private void passOthersBefore(FeedEntry entry) {
         long position = startOf(entry) - 1;
@@ -290,6 +308,9 @@ final class FedEntries {
      * The start of a new reader, if that is at this entry, so that no search is needed; otherwise null. Offset 0 proves
      * that the queue has no earlier message. A reader with a resumed subscriber leaves its start to that subscriber's
      * search.
+     * See {@code SharedQueueReaderTest#aNewReaderTakesTheFirstEntryOfAQueueWithoutARequest}.
+     * See {@code SharedQueueReaderTest#aNewReaderSearchesItsStartIfTheQueueHasEarlierEntries}.
+     * See {@code SharedQueueReaderTest#aNewReaderSearchesItsStartIfTheFirstEntryOfTheQueueIsTooOld}.
      */
     private @Nullable Start knownStart(FeedEntry first, long offsetGeneration) {
         Start rest = view.knownStart();

@@ -192,7 +192,10 @@ final class Feed {
         return position <= readTo;
     }
 
-    /** Subscribers wait for the entry at a log position. */
+    /**
+     * Subscribers wait for the entry at a log position, so the feed does not pause before it.
+     * See {@code FeedTest#endsItsPauseWhenSubscribersWait}.
+     */
     void hurry(long position) {
         owner.execute(() -> {
             urgentTo = Math.max(urgentTo, position);
@@ -242,7 +245,12 @@ final class Feed {
         }
     }
 
-    /** Begins a wait. Returns the step that ends it, unless the feed has gone on before. */
+    /**
+     * Begins a wait. Returns the step that ends it, unless the feed has gone on before. The feed gives up a held pull,
+     * reads its entries with another pull, and holds the next pull. If the answer to the first pull ended that wait,
+     * its entries would be taken for those at the new offset.
+     * See {@code FeedTest#ignoresTheLateAnswerToAHeldPullThatItHasGivenUp}.
+     */
     private Runnable waitIn(Phase waiting, Runnable then) {
         phase = waiting;
         long own = ++waits;
@@ -296,10 +304,13 @@ final class Feed {
         }
         ahead.clear();
         // Read before the request: the answer says nothing about messages that other queues show later.
+        // (FeedTest#doesNotReachAMessageWithAnAnswerFromBeforeTheCall)
         long indexed = indexedTo;
         reading.addAll(unread);
         unread.clear();
         // A caller of reach() or readOn() needs the answer "nothing new", which the broker would hold back.
+        // (FeedTest#neitherPausesNorHoldsAPullWhileAReaderWaits)
+        // (FeedTest#neitherPausesNorHoldsAPullThatAReaderIsGoingToNeed)
         boolean isHeld = mayHold && indexed <= readTo && reading.isEmpty();
         CompletionStage<PullResponse> pull = request(offset, MOST_PER_PULL, isHeld);
         Runnable take = () -> handle(pull, pulled -> onPulled(pulled, indexed));
@@ -335,7 +346,9 @@ final class Feed {
 
     private void onPulled(PullResponse response, long indexed) {
         List<MessageExt> entries = response.messages();
-        // The broker has lost part of its log during the pull, so the offset means other entries now.
+        // The broker has lost part of its log since its answer, so the offset means other entries now. The feed would
+        // go on behind a lost entry, and skip the new entries before that position.
+        // (FeedTest#findsItsOffsetAgainIfTheLogIsCutDuringAPull)
         if (generation != broker.logGeneration()) {
             step(true);
         } else if (!entries.isEmpty()) {
@@ -346,7 +359,7 @@ final class Feed {
                 step(false);
             } else if (offset < response.max()) {
                 // The rest would not fill a pull, so it waits for more. The end is not reached, so indexed does not
-                // count.
+                // count. (FeedTest#doesNotReachAMessageBeforeTheEndOfTheFeed)
                 onEnd(-1);
             } else {
                 onAllRead(indexed);
@@ -361,6 +374,7 @@ final class Feed {
             step(true);
         } else if (response.outcome() == PullResponse.Outcome.OFFSET_MOVED) {
             // The refresh makes a new log generation known. Without one, the queue was deleted.
+            // (FeedTest#reportsADeletedFeedAndReadsTheNewOne)
             offset = -1;
             handle(context.refresh().apply(broker), refreshed -> {
                 if (generation == broker.logGeneration()) {
@@ -377,6 +391,7 @@ final class Feed {
         List<MessageExt> entries = response.messages();
         long first = response.firstFrom(offset);
         // The broker has deleted entries that were not read. Their queues are unknown, so all are checked.
+        // (FeedTest#reportsEntriesThatAPullHasSkipped)
         if (first > offset) {
             listener.onGap();
         }
@@ -386,6 +401,8 @@ final class Feed {
         try {
             listener.onEntries(queue, first, response, generation);
         } catch (RuntimeException e) {
+            // A second pull would fail in the same way, so the feed goes on, and the readers check their queues.
+            // (FeedTest#reportsEntriesThatItsListenerCannotHandle)
             LOG.error("queue={} offset={} entries cannot be handled", queue, first, e);
             listener.onGap();
         }
@@ -402,7 +419,9 @@ final class Feed {
     private void onEnd(long indexed) {
         failures = 0;
         pass(Math.max(lastEntry, indexed));
-        // The feed pauses only while no subscriber and no reader waits for it.
+        // A call of hurry(), reach() or readOn() during a pull has found no pause to end. So the feed pauses only while
+        // no subscriber and no reader waits for it. (FeedTest#doesNotPauseWhileSubscribersWait)
+        // (FeedTest#neitherPausesNorHoldsAPullWhileAReaderWaits)
         if (Math.max(urgentTo, indexedTo) > readTo || !unread.isEmpty() || !reading.isEmpty()) {
             step(true);
         } else {

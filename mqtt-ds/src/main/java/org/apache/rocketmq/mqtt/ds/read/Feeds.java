@@ -132,8 +132,8 @@ final class Feeds implements Feed.Listener {
         for (MessageExt stored : entries.messages()) {
             // A consumer has sent a message again with its properties. The offsets are those of the original, and the
             // broker may have dropped the copy from the queues, so the readers look for themselves.
-            if (MessageCodec.isCopy(
-                    stored)) { // its offsets are those of the original, and a broker may have dropped it
+            // (FeedsTest#theCopyOfAConsumerOnlyCausesACheck)
+            if (MessageCodec.isCopy(stored)) {
                 MessageCodec.queueOffsets(stored).forEach((queue, offset) -> readers.check(queue, feed.broker()));
             } else if (isOnlyInFeed(stored)) {
                 passNotices(stored, onNotices);
@@ -159,7 +159,7 @@ final class Feeds implements Feed.Listener {
 
     private void passNotices(MessageExt stored, Consumer<Payload> receiver) {
         // An entry for the feed alone has notices. They count only from the gateways' own topic: any service can name a
-        // feed, and notices concern the queues of all tenants.
+        // feed, and notices concern the queues of all tenants. (FeedsTest#takesNoticesOnlyFromTheTopicOfTheGateways)
         Message notices = noticeTopic.equals(stored.getTopic()) && !OffsetFillers.isFiller(stored)
                 ? MessageCodec.decode(stored)
                 : null;

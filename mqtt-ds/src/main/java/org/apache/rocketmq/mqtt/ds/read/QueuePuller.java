@@ -519,6 +519,7 @@ final class QueuePuller {
         markCaughtUp();
         // The broker's index stands still, or has dropped the entry. The announcement holds back the subscribers' other
         // queues, so it is given up. The sweeps find the message if it appears later.
+        // (SharedQueueReaderTest#givesUpAnAnnouncedMessageThatNeverAppears)
         if (awaitsIndex && ++emptyPulls > MAX_EMPTY_PULLS) {
             context.meters().arrivalsNotFound.increment();
             LOG.warn(

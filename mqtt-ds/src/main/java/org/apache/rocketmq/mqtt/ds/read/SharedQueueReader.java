@@ -125,6 +125,7 @@ final class SharedQueueReader {
     boolean expect(FeedEntry entry) {
         // The entry holds back the subscribers' other queues until it is in the window. That is not needed if they can
         // get the message from memory already.
+        // (SharedQueueReaderTest#anEntryOfTheFeedHoldsBackOtherQueuesUntilItIsInTheWindow_MQTT_4_6_0_5)
         if (entry.position() >= view.earliest
                 && progress.arrived(entry.position(), true, host.nanos())
                 && !window.hasEarly(entry.lastOwn())) {
@@ -138,14 +139,14 @@ final class SharedQueueReader {
     void onFed(List<FeedEntry> entries, long offsetGeneration) {
         long last = entries.get(entries.size() - 1).position();
         // The entries are before the reader's start. But they may have opened this reader, which must then find its
-        // start.
+        // start. (SharedQueueReaderTest#aReaderThatAnOldEntryOfTheFeedHasOpenedFindsItsStart)
         if (last < view.earliest) {
             check();
             return;
         }
         owner.execute(() -> {
             // During a turn, the end of the window is about to move, so the entries cannot be appended. That turn pulls
-            // them.
+            // them. (SharedQueueReaderTest#pullsAnEntryThatTheFeedShowsDuringAPull)
             if (last > progress.readTo() && puller.beginTurn()) {
                 puller.onStepDone(() -> fed.take(entries, offsetGeneration), null);
             } else {

@@ -112,6 +112,7 @@ final class LogTail {
             if (hasBacklog()) {
                 // The new scan may read a slave that lags, or a log that was cut. It would never reach the old end, and
                 // the other brokers of each replay would wait for it.
+                // (LogTailTest#theBacklogEndsAlthoughTheBrokerHasLostItsLastMessage)
                 backlogEnd = -1;
             }
         }

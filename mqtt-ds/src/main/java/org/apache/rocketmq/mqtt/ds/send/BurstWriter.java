@@ -101,6 +101,7 @@ final class BurstWriter {
             Publication.Send send = burst.get(i).original();
             // The message names its burst in place of its light queues. If this gateway ends between the two steps, the
             // next gateway finds the message, and uses that name to search for the reference.
+            // (FailoverTest#theMessagesOfABurstNameItsReference)
             if (send.outgoing().properties.remove(MessageProperties.DISPATCH_LIST) != null) {
                 send.outgoing().properties.put(MessageProperties.REFERENCE, id);
             }
@@ -170,7 +171,6 @@ final class BurstWriter {
         // publisher goes on separately, so that its copies neither delay nor fail the messages of others.
         // (SharedBurstsTest#doNotWaitForTheLightQueueOfAnotherAtTheQuota)
         if (!next.canBeReferenced() || !served.add(broker)) {
-            // One publisher's copy must neither delay nor fail those of others.
             Collection<List<Unlisted>> parts = byPublisher(all.subList(first, all.size()));
             return parts.size() > 1
                     ? Stages.all(
@@ -280,6 +280,7 @@ final class BurstWriter {
     /** A reference has failed. Fails the messages that must not get a copy; {@link #addFrom} copies the others. */
     private void notReferred(Broker broker, Outgoing reference, List<Unlisted> messages) {
         // The reference may be stored, so readers look into its queues.
+        // (FailoverTest#readersLookForAReferenceThatMayBeStored)
         if (reference.isUnanswered()) {
             senders.announce(reference.queues(), broker, ArrivalListener.UNKNOWN, null);
         }
@@ -301,6 +302,7 @@ final class BurstWriter {
             comesAgain |=
                     once != null && (reference.isUnanswered() || !once.permit().getAsBoolean());
             // QoS 0 is never repeated. It gets a copy only if the reference is certainly not stored [MQTT-4.3.1-1].
+            // (FailoverTest#aMessageOfQos0GetsNoCopyIfItsReferenceMayBeStored_MQTT_4_3_1_1)
             if (publication.isAtMostOnce() ? reference.isUnanswered() : comesAgain) {
                 publication.finish(fault);
             }

@@ -90,6 +90,7 @@ final class Offers {
         CompletableFuture<Place> place = new CompletableFuture<>();
         places.put(new Instance(message), place);
         // If the write fails, stored() is never called. The session must still stop waiting for the place.
+        // (PublisherSequenceTest#anOfferWhoseWriteFailsGetsNoPlace)
         CompletionStage<?> unused = done.whenComplete((result, fault) -> complete(message, Place.NOWHERE));
         return arrivals.offer(
                 queues, new Offer(message, broker.name(), sinceNanos, hurry, place, this::areEntriesAdded, -1));

@@ -60,6 +60,7 @@ final class OrderedSender extends LoopWorkers.Worker<List<Outgoing>> {
     void add(List<Outgoing> messages) {
         for (Outgoing each : messages) {
             // A client that reconnects repeats its whole window. The searches run side by side, not one after another.
+            // (RepeatedMessagesTest#searchesForARepeatedMessageWhileItWaitsForAnEarlierOne)
             if (each.needsSearch()) {
                 attempts.of(each).searchEarly(each);
             }

@@ -144,6 +144,7 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
         long now = senders.cluster().host().nanos();
         // Null for the connection's first message to a topic. The client may have sent an earlier message through
         // another gateway, which has not announced it yet. Subscribers find that message only by reading the queue.
+        // (PublisherSequenceTest#theFirstMessageOfAConnectionIsNotOffered_MQTT_4_6_0_5)
         String lastBroker = history.brokerIfQuiet(message.topic(), now - QUIET_NANOS, now);
         // A sequence that has had an earlier message may not have announced it yet, and the offer would overtake it.
         // (PublisherSequenceTest#noMessageIsOfferedWhileOtherGatewaysMayLackAnEarlierOne_MQTT_4_6_0_5) If the topic has
@@ -158,6 +159,7 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
         Runnable hurry = () -> loop.post(this::endDeferral);
         // Before the offer: a subscriber may answer at once, and the publisher's session must then know that it holds
         // the answer back until the PUBACK, and how to hurry the write.
+        // (PublisherSequenceTest#thePublisherKnowsOfAnOfferBeforeASubscriberCanAnswer)
         history.offered(hurry);
         return senders.offers()
                         .offer(message, publication.queues(), destination.broker(), now, hurry, publication.done())
@@ -185,7 +187,9 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
         List<Publication> messages = List.copyOf(waiting);
         Destination destination = mayStore(messages) ? shared.destinationOf(messages.get(0)) : null;
         for (int i = 1; i < messages.size() && destination != null; i++) {
-            // A share is taken as a whole, so all its messages need the same parent topic and broker.
+            // A share is taken as a whole, so all its messages need the same parent topic and broker. Otherwise a topic
+            // that cannot store would hold back the other publishers.
+            // (PublisherSequenceTest#aSharedBurstDoesNotWaitForAMessageOfAnotherParentTopic)
             destination = destination.equals(shared.destinationOf(messages.get(i))) ? destination : null;
         }
         return destination == null ? null : new Share(this, destination, messages);
@@ -193,6 +197,8 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
 
     /**
      * The same waits as in {@link #start}: a shared burst must not overtake this publisher's earlier messages either.
+     * See {@code PublisherSequenceTest#aSharedBurstDoesNotOvertakeAMessageThatIsBeingStored_MQTT_4_6_0_5}.
+     * See {@code PublisherSequenceTest#aSharedBurstWaitsUntilOtherGatewaysKnowTheEarlierMessage_MQTT_4_6_0_5}.
      */
     private boolean mayStore(List<Publication> share) {
         return storing == 0 && !awaitsRefill() && (knownToPeers == null || haveLastQueues(share));
@@ -234,6 +240,7 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
     private boolean start(Publication next) {
         // The message enters no light queue, so no subscriber can see it out of order. Its OrderedSender keeps the
         // order of its topic for RocketMQ's consumers.
+        // (PublisherSequenceTest#aMessageWithoutSubscribersDoesNotWaitForOtherGateways)
         if (!next.hasSubscribers()) {
             waiting.removeFirst();
             senders.store(next).whenComplete((stored, fault) -> next.finish(fault));
@@ -268,6 +275,9 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
         openSender = null;
         if (knownToPeers == null) {
             lastQueues = burst.get(0).queues();
+            // A burst has A for one queue and then B for another. A later message for the queue of A could overtake B
+            // at another gateway, so after such a burst every message waits for the notices.
+            // (PublisherSequenceTest#everyMessageWaitsForOtherGatewaysAfterABurstForSeveralQueues_MQTT_4_6_0_5)
             lastQueues = haveLastQueues(burst) ? lastQueues : null;
         }
     }
@@ -275,6 +285,7 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
     /**
      * Whether messages go to the same light queues as the messages whose notices are not confirmed. They need not wait
      * for that confirmation: a gateway that reads them finds the earlier messages before them in the same queue.
+     * See {@code PublisherSequenceTest#aBurstForTheSameQueuesDoesNotWaitForOtherGateways}.
      */
     private boolean haveLastQueues(List<Publication> burst) {
         for (Publication each : burst) {
@@ -357,7 +368,8 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
      *
      * @param fault not null if the client will send a message of this step again on its next connection. All waiting
      *     messages then fail too [MQTT-4.6.0-5]: at QoS 1 and 2 they would overtake the repeated message, and at QoS 0
-     *     they could be stored after newer messages of the next connection
+     *     they could be stored after newer messages of the next connection.
+     *     See {@code PublisherSequenceTest#theWaitingMessagesFailWithAMessageThatItsClientSendsAgain_MQTT_4_6_0_5}.
      */
     private void stored(List<Publication> step, @Nullable Throwable fault) {
         CompletionStage<Void> known = senders.arrivals().whenKnownToPeers(queuesOf(step));

@@ -83,7 +83,10 @@ final class ReplicationWaiter {
         }
 
         boolean isCopied(Broker broker, CommitLogEnds now) {
-            // A master may show a message late, and the first answer may be older than the message.
+            // A master may show a message late, and the first answer may be older than the message. That end of the log
+            // is before the message, so a slave that has reached it may still lack the message.
+            // (ReplicationWaiterTest#waitsUntilTheMasterShowsTheMessage)
+            // (ReplicationWaiterTest#theFirstAnswerDoesNotCountForAMessageWithoutAPosition)
             boolean isShown = position < 0 ? hadAnswer : broker.positionOf(now.master()) > position;
             hadAnswer = true;
             if (end < 0 && isShown) {

@@ -59,6 +59,10 @@ record SendAttempts(SenderKey key, SendContext context) {
         Broker only = message.onlyBroker();
         if (only == null) {
             Broker preferred = message.preferredBroker();
+            // Notices for another gateway prefer a broker. If that broker cannot add them to the feed, they go where
+            // any message would go. (SendAttemptsTest#leavesAPreferredBrokerThatTakesNoMessages)
+            // (SendAttemptsTest#leavesAPreferredBrokerWithoutLightQueues)
+            // (SendAttemptsTest#leavesAPreferredBrokerAtItsQuota)
             QueueAddress there = preferred != null
                             && preferred.takesMessages()
                             && preferred.delivers()
@@ -67,6 +71,8 @@ record SendAttempts(SenderKey key, SendContext context) {
                     : null;
             return there == null ? context.layout().home(queues, key.topic(), key.publisher(), hash()) : there;
         }
+        // A bound message, such as a reference, cannot move to another broker. With RETRY it would wait for its broker
+        // until its deadline. (SendAttemptsTest#aReferenceFailsAtOnceIfItsBrokerTakesNoMessages)
         QueueAddress queue = only.acceptsSends() ? context.layout().queueAt(queues, only, hash()) : null;
         if (queue == null) {
             throw new GatewayException(Category.REFUSED, only + " takes no messages of topic " + key.parent());
@@ -79,6 +85,9 @@ record SendAttempts(SenderKey key, SendContext context) {
      */
     void searchEarly(Outgoing message) {
         String sought = message.key;
+        // An early search asks all brokers. Another broker can have another reference of the same burst, with the same
+        // key, and this reference would then never be stored.
+        // (SendAttemptsTest#aReferenceIsNotTakenForThatOfAnotherBroker)
         if (sought == null || message.onlyBroker() != null) {
             return;
         }
@@ -117,7 +126,8 @@ record SendAttempts(SenderKey key, SendContext context) {
      * which a broker stores in order. Brokers ignore light queues in a batch, so other messages need a request each,
      * and a broker with several send threads could store them in any order.
      * See {@code MessagesInFlightTest#sendsOneAtATimeToABrokerWithSeveralThreads_MQTT_4_6_0_5}. The other conditions
-     * repeat the checks of {@link #start}, which a flight of several messages does not pass through.
+     * repeat the checks of {@link #start}, which a flight of several messages does not pass through. The tests named
+     * there cover both methods.
      */
     boolean canLead(Outgoing message, QueueAddress home) {
         if (!canFollow(message, home)) {
@@ -172,7 +182,8 @@ record SendAttempts(SenderKey key, SendContext context) {
     /** The queue to which a message can be sent together with the oldest one of its sender; null if it has to wait. */
     @Nullable
     QueueAddress homeBehind(Outgoing oldest, QueueAddress homeOfOldest, Outgoing message) {
-        // One of the two would go in a batch and the other in its own request, and these have no common order.
+        // One message would go in a batch and the other in its own request, and these have no common order.
+        // (SendAttemptsTest#messagesWithAndWithoutSubscribersAreNotInFlightTogether_MQTT_4_6_0_5)
         if (message.needsLightQueues() != oldest.needsLightQueues()) {
             return null;
         }
@@ -204,7 +215,8 @@ record SendAttempts(SenderKey key, SendContext context) {
         if (home == null) {
             return noWritableQueue();
         }
-        // The last flight has stored this message behind a message that failed. Only its acknowledgement was due.
+        // The last flight has stored this message behind a message that failed. Only its acknowledgement is due: a
+        // second send would store it twice. (MessagesInFlightTest#doesNotRepeatStoredMessagesOfQos2_MQTT_4_3_3_2)
         Stored early = message.storedEarly();
         if (early != null) {
             return CompletableFuture.completedStage(early);
@@ -215,6 +227,8 @@ record SendAttempts(SenderKey key, SendContext context) {
             return retry("topic " + key.parent() + ": a message of QoS 0 may be stored already");
         }
         // In the next two cases the broker would confirm the message, but no subscriber would get it.
+        // (SendAttemptsTest#sendsNoMessageForSubscribersToABrokerWithoutLightQueues)
+        // (SendAttemptsTest#sendsNoMessageForSubscribersToATopicForBatches)
         if (message.needsLightQueues() && !home.broker().capabilities().hasLightQueues()) {
             return noLightQueues(home.broker());
         }
@@ -222,6 +236,7 @@ record SendAttempts(SenderKey key, SendContext context) {
             return retry("topic " + key.parent() + ": turned out to have no light queues");
         }
         // The message needs a bucket, and some gateway may not read buckets yet. Its subscribers would miss it.
+        // (SendAttemptsTest#aMessageForSubscribersWaitsWhileTheGatewaysAgreeOnBuckets)
         if (message.needsLightQueues() && context.placement().beginBucketsIfDue(home.broker())) {
             message.awaitsBuckets = true;
             return retry("topic " + key.parent() + ": the gateways are just beginning to use buckets");
@@ -238,6 +253,7 @@ record SendAttempts(SenderKey key, SendContext context) {
                         stored -> {
                             // An early search has found the message, and a new log generation has begun while the
                             // message waited. The new log may lack it, so an acknowledgement could lose it.
+                            // (SendAttemptsTest#doesNotAcknowledgeAFoundMessageThatTheBrokerHasLostSince)
                             if (stored.filter(Stored::isLost).isPresent()) {
                                 return retry(
                                         "topic " + key.parent() + ": a broker has lost the message since the search");
@@ -259,6 +275,7 @@ record SendAttempts(SenderKey key, SendContext context) {
                             message.notFound(search.startedAt());
                             // A search at a busy broker can outlast the deadline. If that time counted, the client
                             // would repeat the message, and each repeat would be late after its search.
+                            // (SendAttemptsTest#theTimeOfASearchDoesNotMakeAMessageLate)
                             message.ignoreTimeSince(waitsSince);
                             return sendAlone(message, next);
                         },
@@ -319,7 +336,9 @@ record SendAttempts(SenderKey key, SendContext context) {
                 .find(queues, ofTopic, topic, hash(), sought, StartPoint.EARLIEST)
                 .whenComplete((stored, fault) -> {
                     if (fault != null) {
-                        context.topics().recheck(topic); // its route may lack a broker that has returned
+                        // The route may lack a broker that has returned. Each search there fails until its queues are
+                        // known. (SendAttemptsTest#looksUpTheTopicAgainAfterAFailedSearch)
+                        context.topics().recheck(topic);
                     }
                 });
     }
@@ -335,6 +354,7 @@ record SendAttempts(SenderKey key, SendContext context) {
     /**
      * All brokers that another gateway may have sent the message to. This includes brokers that are new or away, which
      * the topic's route may lack. Their consume queues are not known.
+     * See {@code SendAttemptsTest#searchesABrokerThatTheRouteLacks_MQTT_4_3_3_2}.
      */
     private Map<Broker, Optional<QueueAddress>> possibleBrokers(TopicQueues queues, Broker likeliest) {
         Map<Broker, Optional<QueueAddress>> brokers = new LinkedHashMap<>();
@@ -368,7 +388,10 @@ record SendAttempts(SenderKey key, SendContext context) {
                         context.loops().ofCaller());
     }
 
-    /** The last checks before the send. A search or a new connection may have taken seconds since the attempt began. */
+    /**
+     * The last checks before the send. A search or a new connection may have taken seconds since the attempt began.
+     * See {@code SendAttemptsTest#doesNotSendAMessageThatBecomesLateWhileItsConnectionOpens}.
+     */
     private CompletionStage<Stored> sendIfAllowed(Outgoing message, QueueAddress home) {
         if (message.isLate()) {
             return CompletableFuture.failedStage(late());
@@ -425,6 +448,7 @@ record SendAttempts(SenderKey key, SendContext context) {
      * A batch may wait for earlier requests, unless it has a message with a key. Its permit was checked just now. If
      * the process were paused during the wait, another gateway could store the message, and the batch would store it
      * again.
+     * See {@code SendAttemptsTest#aMessageWithAKeyWaitsForNoEarlierRequest_MQTT_4_3_3_2}.
      */
     private CompletionStage<List<SendResponse>> sendBatch(
             List<Outgoing> messages, List<Content> contents, QueueAddress home) {
@@ -444,6 +468,7 @@ record SendAttempts(SenderKey key, SendContext context) {
                             ? response.result().stored() == IsStored.UNKNOWN
                             : !BrokerCalls.wasNotSent(fault);
                     // The broker may have stored the message, so the next attempt must search or give up first.
+                    // (MessagesInFlightTest#doesNotRepeatAQos0MessageThatMayBeStored_MQTT_4_3_1_1)
                     if (unknown) {
                         message.unanswered(home);
                     }
@@ -455,6 +480,7 @@ record SendAttempts(SenderKey key, SendContext context) {
                     if (message.needsLightQueues()
                             && !home.broker().capabilities().hasLightQueues()) {
                         // The broker has restarted without light queues during the send. Subscribers lack the message.
+                        // (SendAttemptsTest#doesNotAcknowledgeAMessageWhoseBrokerHasLostItsLightQueuesDuringTheSend)
                         return noLightQueues(home.broker());
                     }
                     if (isUnconfirmed(message, home.broker(), response)) {
@@ -507,6 +533,7 @@ record SendAttempts(SenderKey key, SendContext context) {
                     if (lost != null) {
                         // The master has gone before a slave confirmed the message. The next master may have it or not,
                         // so the next attempt must search first.
+                        // (SendAttemptsTest#aMessageIsSearchedForIfItsMasterGoesBeforeASlaveHasIt_MQTT_4_3_3_2)
                         if (stored.broker().equals(home.broker())) {
                             message.unanswered(home);
                         }
@@ -521,6 +548,8 @@ record SendAttempts(SenderKey key, SendContext context) {
         // The broker's log has the message, but its light queues do not yet. See DroppedEntries.keyToFind.
         // (BrokerFailuresTest#aMessageThatWaitsInAStalledIndexIsNotStoredAgain)
         message.unindexedAt = response.isUnindexed() ? home.broker() : null;
+        // The broker does not say which message of the batch it refuses. The same batch would fail again, so each
+        // message goes alone. (MessagesInFlightTest#sendsTheMessagesOfARefusedBatchAlone)
         if (response.result() == SendResult.BATCH_REFUSED) {
             message.refusedInBatch();
         }
@@ -546,6 +575,7 @@ record SendAttempts(SenderKey key, SendContext context) {
         }
         // A reference is bound to its broker and names all its queues, so at the broker's quota it would fail until its
         // deadline. It fails at once, and each of its messages gets a copy that waits only for its own queues.
+        // (SendAttemptsTest#onlyAReferenceFailsForGoodAtTheQuota)
         boolean isFinal = response.result().again() == Again.NO
                 || (response.result() == SendResult.NO_MORE_LIGHT_QUEUES && message.onlyBroker() != null);
         return new GatewayException(

@@ -154,6 +154,7 @@ final class SharedBursts {
             isStoring = share(all, haveGathered ? FEWEST_AFTER_WAIT : FEWEST_MESSAGES, () -> loop.post(stored));
             if (isStoring) {
                 // If the broker of these bursts hangs, the loop's messages for other brokers must still go on.
+                // (PublisherSequenceTest#aSharedBurstThatIsNotStoredDoesNotHoldUpItsLoop)
                 loop.postAfter(DEFERRED_WAIT_MILLIS, stored);
             } else if (haveGathered) {
                 gathering.waitedInVain();
@@ -251,6 +252,7 @@ final class SharedBursts {
         }
         Broker broker = new SendAttempts(send.sender(), senders.context()).brokerForBatch(send.outgoing());
         // At its quota, a broker refuses the whole reference if one message needs a new light queue.
+        // (PublisherSequenceTest#publishersShareNoBurstAtABrokerThatHasReachedItsQuota)
         return broker == null || broker.hasReachedQuota()
                 ? null
                 : new Destination(

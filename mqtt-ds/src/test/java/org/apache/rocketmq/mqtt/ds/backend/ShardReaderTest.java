@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.backend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -10,11 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -27,18 +31,23 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.backend.topic.AgreedStartPoints;
 import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedLevels;
-import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedLevelsTest;
 import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedTopics;
 import org.apache.rocketmq.mqtt.ds.backend.topic.TopicStart;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
+import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.body.TopicList;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
-/** Forgetting of topics without subscriptions, and failed saves. The cluster is not connected. */
+/** Forgetting of topics without subscriptions, and failed saves. The name server answers no request for queues. */
 final class ShardReaderTest {
 
     private static final String CHECKPOINT = "feed/routed/t/broker-a/0";
@@ -48,15 +57,32 @@ final class ShardReaderTest {
     private final AgreedStartPoints starts = new AgreedStartPoints(bookmarks);
     private final CountingMeters meters = new CountingMeters();
     private final Never scheduler = new Never();
+    private final ScriptedServer server = new ScriptedServer();
     private final Cluster cluster =
-            new Cluster(List.of("127.0.0.1:1"), TestSettings.OPEN, bookmarks, scheduler, meters);
+            new Cluster(List.of(server.address()), TestSettings.OPEN, bookmarks, scheduler, meters);
     private final SubscribedTopics subscribed =
             new SubscribedTopics(RoutedMessageHandler.NAME, cluster, starts, Runnable::run);
+    private Runnable whileFound = () -> {};
+
     private final SubscribedLevels levels = new SubscribedLevels(
             topic -> false,
             topic -> CompletableFuture.completedStage(false),
-            new SubscribedLevelsTest.Changes(new ArrayList<>()),
+            new SubscribedLevels.Listener() {
+                @Override
+                public void subscribed(String topic, boolean isLate) {
+                    whileFound.run();
+                }
+
+                @Override
+                public void unsubscribed(String level) {}
+            },
             () -> 0);
+
+    @AfterEach
+    void close() {
+        cluster.close();
+        server.close();
+    }
 
     @Test
     void keepsTheCheckpointsOfASubscribedTopicThatIsNotListed() {
@@ -82,6 +108,71 @@ final class ShardReaderTest {
         assertThat(reader.routed.startOf("new"))
                 .extracting(start -> start.from().marks())
                 .isEqualTo(Map.of("broker-a", 10L));
+    }
+
+    @Test
+    void aTopicIsReadForItsNamespaceWhenItsOwnSubscriptionEndsWithoutAStart() throws Exception {
+        list("new");
+        ShardReader reader = begun();
+        levels.add("new");
+        reader.routed.readNamespace(AgreedStartPoints.allBeside("new"), new TopicStart(StartPoint.EARLIEST, false));
+        reader.discoverTopics();
+        assertThat(reader.routed.topics()).isEmpty();
+
+        levels.remove("new");
+        reader.unsubscribed("new");
+
+        assertThat(reader.routed.topics()).containsExactly("new");
+    }
+
+    @Test
+    void aReaderAwaitsTheHandlerOfATopicThatIsJustBeingFound() throws Exception {
+        ShardReader reader = begun();
+        levels.add("new");
+
+        assertThat(whileFinding("new", () -> reader.awaitsHandler("new", handler -> false)))
+                .isTrue();
+    }
+
+    @Test
+    void keepsTheCheckpointsOfATopicThatIsJustBeingFound() throws Exception {
+        ShardReader reader = begun();
+        levels.add("t");
+
+        Map<String, Long> saved = whileFinding("t", () -> {
+            reader.forgetUnsubscribed();
+            return saved();
+        });
+
+        assertThat(saved).containsEntry(CHECKPOINT, 7L);
+    }
+
+    /** Another thread begins a task when the level has stopped waiting, and has no demand yet. */
+    private <T> T whileFinding(String topic, Callable<T> task) throws Exception {
+        FutureTask<T> result = new FutureTask<>(task);
+        Thread asking = new Thread(result, "test-reader");
+        whileFound = () -> {
+            asking.start();
+            await().atMost(20, TimeUnit.SECONDS).until(() -> asking.getState() == Thread.State.BLOCKED);
+        };
+        levels.onTopics(Set.of(topic));
+        return result.get(20, TimeUnit.SECONDS);
+    }
+
+    private void list(String topic) throws Exception {
+        TopicList list = new TopicList();
+        list.setTopicList(Set.of(topic));
+        server.lists(Map.of("broker-a", server.address()))
+                .endsAt(100)
+                .answers(RequestCode.GET_TOPICS_BY_CLUSTER, request -> {
+                    RemotingCommand response = ScriptedServer.code(ResponseCode.SUCCESS, "");
+                    response.setBody(list.encode());
+                    return response;
+                });
+        cluster.start(60_000)
+                .thenCompose(started -> cluster.routes().topics())
+                .toCompletableFuture()
+                .get(20, TimeUnit.SECONDS);
     }
 
     @Test
@@ -118,6 +209,33 @@ final class ShardReaderTest {
         slow.complete(false);
         assertThat(end).isCompleted();
         assertThat(saved()).containsEntry(CHECKPOINT, 7L);
+    }
+
+    @Test
+    void storesNoCheckpointWhileAnotherGatewayMayHaveTheShard() {
+        ShardCheckpoints checkpoints = new ShardCheckpoints(() -> true);
+        Checkpoint read = new Checkpoint();
+        read.next = 7;
+        checkpoints.restore(Map.of(CHECKPOINT, read));
+        FakeAssignment assignment = new FakeAssignment();
+        assignment.sure = false;
+        List<String> duties = new ArrayList<>();
+        bookmarks.onSave = duties::add;
+        CheckpointSaver saver = new CheckpointSaver(
+                checkpoints,
+                assignment,
+                "feed/0",
+                bookmarks,
+                cluster::refreshSlaves,
+                Runnable::run,
+                new LogThrottle(System::nanoTime));
+
+        saver.save();
+        assertThat(duties).isEmpty();
+
+        assignment.sure = true;
+        saver.save();
+        assertThat(duties).containsExactly("feed/0");
     }
 
     @Test
@@ -198,6 +316,7 @@ final class ShardReaderTest {
     private final class ConditionalBookmarks implements Bookmarks {
         private CompletableFuture<Boolean> answer = CompletableFuture.completedFuture(true);
         private boolean isAway;
+        private Consumer<String> onSave = duty -> {};
 
         @Override
         public CompletionStage<Map<String, Long>> load(String prefix) {
@@ -206,6 +325,7 @@ final class ShardReaderTest {
 
         @Override
         public CompletionStage<Void> save(String duty, Map<String, Long> entries) {
+            onSave.accept(duty);
             return isAway
                     ? CompletableFuture.failedStage(new GatewayException(Category.RETRY, "no majority"))
                     : metadata.save(duty, entries);
@@ -238,7 +358,7 @@ final class ShardReaderTest {
 
         @Override
         public RepeatingTask every(long pauseMillis, Runnable task) {
-            throw new UnsupportedOperationException();
+            return () -> {};
         }
     }
 }

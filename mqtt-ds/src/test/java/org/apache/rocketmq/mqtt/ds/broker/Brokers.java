@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
 import org.apache.rocketmq.mqtt.ds.broker.health.Outage;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +88,13 @@ public final class Brokers {
 
     public static void changeCapabilities(Broker broker, UnaryOperator<BrokerCapabilities> change) {
         broker.capabilities.update(change);
+    }
+
+    /** The broker has told that it needs a file for each light queue. */
+    public static void keepQueuesInFiles(Broker broker) {
+        broker.isRocketMq = true;
+        broker.lightQueues.setBudget(
+                new LightQueueBudget(true, LightQueueBudget.UNLIMITED, false, false, false, false, ""));
     }
 
     public static void loseSends(Broker broker) {

@@ -4,10 +4,13 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import io.netty.channel.ChannelHandlerContext;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -59,6 +62,7 @@ public final class ScriptedServer implements AutoCloseable {
     private final Set<String> connections = ConcurrentHashMap.newKeySet();
 
     private final List<Unanswered> unanswered = new ArrayList<>(); // owned by the executor
+    private final Queue<Unanswered> heldPulls = new ArrayDeque<>(); // owned by the executor
 
     private record Unanswered(ChannelHandlerContext connection, RemotingCommand request) {}
 
@@ -75,7 +79,11 @@ public final class ScriptedServer implements AutoCloseable {
                         if (answer == null && PROBES.contains(request.getCode())) {
                             unanswered.add(new Unanswered(connection, request));
                         }
-                        return answer == null ? null : answer.apply(request);
+                        RemotingCommand response = answer == null ? null : answer.apply(request);
+                        if (response == null && request.getCode() == RequestCode.PULL_MESSAGE) {
+                            heldPulls.add(new Unanswered(connection, request));
+                        }
+                        return response;
                     }
 
                     @Override
@@ -123,11 +131,34 @@ public final class ScriptedServer implements AutoCloseable {
             RemotingCommand response = each.request().getCode() == requestCode ? answer.apply(each.request()) : null;
             if (response != null) {
                 unanswered.remove(each);
-                response.setOpaque(each.request().getOpaque());
-                response.markResponseType();
-                Future<?> unused = each.connection().writeAndFlush(response);
+                reply(each, response);
             }
         }
+    }
+
+    private static void reply(Unanswered to, RemotingCommand response) {
+        response.setOpaque(to.request().getOpaque());
+        response.markResponseType();
+        Future<?> unused = to.connection().writeAndFlush(response);
+    }
+
+    /** Makes a change once, while the answer to the next such request is ready but not sent. */
+    public void beforeNextAnswer(int requestCode, Runnable change) {
+        Function<RemotingCommand, @Nullable RemotingCommand> usual = Objects.requireNonNull(answers.get(requestCode));
+        answers.put(requestCode, request -> {
+            answers.put(requestCode, usual);
+            RemotingCommand response = usual.apply(request);
+            change.run();
+            return response;
+        });
+    }
+
+    /** Answers the oldest pull that has got no answer. */
+    public void answerHeldPull(Function<RemotingCommand, RemotingCommand> answer) {
+        executor.execute(() -> {
+            Unanswered held = heldPulls.remove();
+            reply(held, answer.apply(held.request()));
+        });
     }
 
     public void ignores(int requestCode) {

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -87,6 +88,38 @@ final class TopicDirectoryTest {
             assertThat(topics.known(TOPIC)).isNotNull();
             return brokers().equals(List.of("broker-b"));
         });
+    }
+
+    @Test
+    void findsTheQueuesOfAReturnedBrokerAlthoughTheFirstLookUpFails() throws Exception {
+        Map<String, String> both = resolveWithoutWritableQueuesAtB();
+        names.answers(RequestCode.GET_ROUTEINFO_BY_TOPIC, request -> {
+            names.routes(both);
+            return ScriptedServer.code(ResponseCode.SYSTEM_ERROR, "busy");
+        });
+
+        topics.onReturn(Objects.requireNonNull(cluster.broker("broker-b")));
+
+        await().atMost(20, SECONDS).until(() -> brokers().contains("broker-b"));
+    }
+
+    @Test
+    void findsTheQueuesOfAReturnedBrokerThatAreOnlyReadableAtFirst() throws Exception {
+        Map<String, String> both = resolveWithoutWritableQueuesAtB();
+        names.beforeNextAnswer(RequestCode.GET_ROUTEINFO_BY_TOPIC, () -> names.routes(both));
+
+        topics.onReturn(Objects.requireNonNull(cluster.broker("broker-b")));
+
+        await().atMost(20, SECONDS).until(() -> brokers().contains("broker-b"));
+    }
+
+    /** Returns both masters. */
+    private Map<String, String> resolveWithoutWritableQueuesAtB() throws Exception {
+        Map<String, String> both = Map.of("broker-a", a.address(), "broker-b", b.address());
+        names.routes(both, "broker-b");
+        done(topics.resolve(TOPIC));
+        assertThat(brokers()).containsExactly("broker-a");
+        return both;
     }
 
     @Test

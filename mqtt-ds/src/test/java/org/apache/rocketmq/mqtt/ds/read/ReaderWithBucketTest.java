@@ -199,6 +199,87 @@ final class ReaderWithBucketTest {
     }
 
     @Test
+    void aListenerThatJoinsDuringAConfirmationFindsAllInTheWindow() {
+        publish(false);
+        server.beforeNextAnswer(
+                RequestCode.GET_MAX_OFFSET,
+                () -> subscribed.add(
+                        new SubscribedQueue.Subscriber(StartPoint.EARLIEST, false, queue -> {}, Runnable::run)));
+
+        timers.run();
+
+        awaitEnd(2);
+        assertThat(messagesInWindow()).endsWith(200L);
+    }
+
+    @Test
+    void anEntryWithoutItsOffsetIsPulled() {
+        MessageExt stored = storeInBucket(QUEUE.value());
+
+        reader.onFed(List.of(new FeedEntry(stored, -1, position, position, null)), 0);
+
+        awaitEnd(2);
+        assertThat(messagesInWindow()).endsWith(200L);
+    }
+
+    @Test
+    void aMessageThatIsNotInMemoryIsConfirmedAtOnce() {
+        MessageExt stored = storeInBucket(QUEUE.value());
+
+        show(QUEUE.value(), stored);
+
+        awaitEnd(2);
+        assertThat(messagesInWindow()).endsWith(200L);
+    }
+
+    @Test
+    void aGapInTheOwnQueueIsPulledAtOnce() {
+        storeInOwnQueue();
+
+        publish(true);
+
+        awaitEnd(3);
+        assertThat(messagesInWindow()).endsWith(200L, 300L);
+    }
+
+    @Test
+    void theFeedGoesOnBehindAPullOfItsUnconfirmedEntries() {
+        publish(false);
+        own.add(position += 100);
+        reader.check();
+        awaitEnd(3);
+        pulls.set(0);
+
+        show(QUEUE.value(), storeInBucket(QUEUE.value()));
+
+        awaitEnd(4);
+        assertThat(pulls).hasValue(0);
+    }
+
+    @Test
+    void theWindowKeepsItsMessagesWhenItPassesTheEntriesOfOthers() {
+        show(OTHER, storeInBucket(OTHER));
+
+        show(QUEUE.value(), storeInBucket(QUEUE.value()));
+
+        awaitEnd(3);
+        assertThat(messagesInWindow()).containsExactly(100L, 300L);
+    }
+
+    @Test
+    void aNewReaderSearchesItsStartIfTheFeedLacksEarlierEntriesOfTheBucket() {
+        storeInBucket(QUEUE.value());
+        reader.close();
+        reader = new SharedQueueReader(
+                subscribed, readerOf(QUEUE.value(), new BucketIndex(cluster.calls())), 150, context);
+
+        show(QUEUE.value(), storeInBucket(QUEUE.value()));
+
+        awaitEnd(3);
+        assertThat(messagesInWindow()).containsExactly(200L, 300L);
+    }
+
+    @Test
     void aSearchForUnannouncedMessagesFindsOneBeforeAnUnconfirmedEntry_MQTT_4_6_0_5() throws Exception {
         Broker broker = Objects.requireNonNull(cluster.broker("broker-a"));
         subscribed.onArrival(broker, position, null, null); // the queue gets to know its reader

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
@@ -224,6 +226,98 @@ final class SharedQueueReaderTest {
 
         await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 5);
         assertThat(reader.view.window().get(3).commitLogOffset()).isEqualTo(99_250);
+    }
+
+    @Test
+    void aNewReaderTakesTheFirstEntryOfAQueueWithoutARequest() {
+        feed(0, 99_000);
+
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 1);
+        assertThat(pulls()).isZero();
+        assertThat(searches()).isZero();
+    }
+
+    @Test
+    void aNewReaderSearchesItsStartIfTheFirstEntryOfTheQueueIsTooOld() {
+        reader = new SharedQueueReader(subscribed, calls, 99_050, context);
+        queue = List.of(99_000L, 99_100L);
+
+        feed(0, 99_000, 99_100);
+
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 2);
+        assertThat(reader.window.start()).extracting(QueueWindow.Start::offset).isEqualTo(1L);
+    }
+
+    @Test
+    void aNewReaderSearchesItsStartIfTheQueueHasEarlierEntries() {
+        reader = new SharedQueueReader(subscribed, calls, 99_050, context);
+        queue = List.of(99_000L, 99_100L);
+
+        feed(1, 99_100);
+
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 2);
+        assertThat(reader.window.start()).extracting(QueueWindow.Start::offset).isEqualTo(1L);
+    }
+
+    @Test
+    void anEntryOfTheFeedThatTheBrokerHasDroppedFromANewQueueTakesNoOffset() {
+        Brokers.keepQueuesInFiles(broker);
+        feed(0, 99_000);
+
+        queue = List.of(99_100L);
+        reader.onArrival(99_100, null, null);
+
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 1);
+        assertThat(reader.view.window().get(0).commitLogOffset()).isEqualTo(99_100);
+    }
+
+    @Test
+    void aReaderThatAnOldEntryOfTheFeedHasOpenedFindsItsStart() {
+        reader = new SharedQueueReader(subscribed, calls, 99_050, context);
+        queue = List.of(99_000L);
+
+        feed(0, 99_000);
+
+        await().atMost(20, SECONDS).until(() -> reader.window.start() != null);
+    }
+
+    @Test
+    void anEntryOfTheFeedHoldsBackOtherQueuesUntilItIsInTheWindow_MQTT_4_6_0_5() {
+        readThreeMessages();
+
+        reader.expect(new FeedEntry(new MessageExt(), 3, 99_300, 99_300, null));
+
+        assertThat(reader.view.unreadFrom()).isLessThanOrEqualTo(99_300);
+    }
+
+    @Test
+    void pullsAnEntryThatTheFeedShowsDuringAPull() {
+        readThreeMessages();
+        server.beforeNextAnswer(RequestCode.PULL_MESSAGE, () -> {
+            queue = List.of(99_000L, 99_100L, 99_200L, 99_300L);
+            feed(3, 99_300);
+        });
+
+        reader.check();
+
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 4);
+    }
+
+    @Test
+    void givesUpAnAnnouncedMessageThatNeverAppears() {
+        DelayedTasks timers = new DelayedTasks();
+        reader = new SharedQueueReader(
+                subscribed, calls, 0, Contexts.of(cluster.calls(), timers, context.meters(), context.refresh()));
+        readThreeMessages();
+
+        reader.onArrival(99_300, null, null);
+
+        await().pollInterval(Duration.ofMillis(1)).atMost(20, SECONDS).until(() -> {
+            timers.run();
+            return reader.view.unreadFrom() == Long.MAX_VALUE;
+        });
+        Contexts.awaitSteps(reader);
+        assertThat(reader.latestArrival()).isEqualTo(99_200);
     }
 
     @Test

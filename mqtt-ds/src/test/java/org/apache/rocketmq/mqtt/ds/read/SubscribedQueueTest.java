@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.fetch.LateCopies;
 import org.apache.rocketmq.mqtt.ds.fetch.LmqMeters;
@@ -176,6 +177,20 @@ final class SubscribedQueueTest {
     }
 
     @Test
+    void aStoredMessageIsNotOfferedAfterASearchAtASlave_MQTT_4_6_0_5() {
+        Session session = join(true);
+        Brokers.polled(broker, FIRST_MARK);
+        CompletableFuture<Found> atSlave = new CompletableFuture<>();
+        queue.readMissed(broker, callsAt(broker), null, search -> atSlave);
+        Brokers.remove(broker);
+        atSlave.complete(new Found(3, 3, 0));
+
+        queue.offerFirst(broker, offer());
+
+        assertThat(session.offers).isZero();
+    }
+
+    @Test
     void aStoredMessageIsOfferedToANewSubscriberUnlessACheckIsDue_MQTT_4_6_0_5() {
         Session session = join(false);
         queue.offerFirst(broker, offer());
@@ -223,15 +238,19 @@ final class SubscribedQueueTest {
         start = from;
         return new SharedQueueReader(
                 subscribed,
-                new QueueReader(
-                        Brokers.silent(),
-                        Buckets.ownQueue(Brokers.silent(), at, QUEUE),
-                        meters,
-                        new RecentBursts(),
-                        new LateCopies(),
-                        QueueReader.Replication.NOT_AWAITED),
+                callsAt(at),
                 from,
                 Contexts.of(Brokers.silent(), scheduler, meters, asked -> CompletableFuture.completedStage(null)));
+    }
+
+    private QueueReader callsAt(Broker at) {
+        return new QueueReader(
+                Brokers.silent(),
+                Buckets.ownQueue(Brokers.silent(), at, QUEUE),
+                meters,
+                new RecentBursts(),
+                new LateCopies(),
+                QueueReader.Replication.NOT_AWAITED);
     }
 
     private static SubscribedQueue.Subscriber subscriber(StartPoint from, boolean resumed) {

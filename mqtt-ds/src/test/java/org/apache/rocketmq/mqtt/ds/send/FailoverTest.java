@@ -55,6 +55,7 @@ import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -68,8 +69,11 @@ final class FailoverTest {
     private static final TopicFilter FILTER = new TopicFilter("a/#");
     private static final String QUEUE = LmqNames.of(FILTER).value();
     private static final long START = 5_000;
+    /** The send has failed for good, but the message may be stored. */
+    private static final int CODE_OF_A_PLUG_IN = 999;
 
     private final ScriptedServer names = new ScriptedServer();
+    private final List<Long> announced = new CopyOnWriteArrayList<>();
     private final Master first = new Master();
     private final Master second = new Master();
     private final CountingMeters meters = new CountingMeters();
@@ -213,6 +217,43 @@ final class FailoverTest {
     }
 
     @Test
+    void theMessagesOfABurstNameItsReference() throws Exception {
+        LmqMessageStore store = start(new TestSettings(names.address()));
+
+        done(burst(store, Qos.AT_LEAST_ONCE, Qos.AT_LEAST_ONCE, Qos.AT_LEAST_ONCE));
+
+        assertThat(first.stored.subList(1, 4))
+                .extracting(Reference::idIn)
+                .containsOnly(first.references().get(0).id());
+    }
+
+    @Test
+    void aMessageOfQos0GetsNoCopyIfItsReferenceMayBeStored_MQTT_4_3_1_1() throws Exception {
+        LmqMessageStore store = start(new TestSettings(names.address()));
+        first.codeOfReference = CODE_OF_A_PLUG_IN;
+
+        CompletionStage<Void> all = burst(store, Qos.AT_LEAST_ONCE, Qos.AT_MOST_ONCE, Qos.AT_LEAST_ONCE);
+
+        assertThatThrownBy(() -> done(all)).hasMessageContaining("has not added the message");
+        assertThat(first.stored)
+                .filteredOn(entry -> Reference.sizeOf(entry) == 0
+                        && MessageCodec.queueNames(entry).contains(QUEUE))
+                .extracting(entry -> String.valueOf(MessageCodec.topicOf(entry)))
+                .containsExactly("a/0", "a/1", "a/3");
+    }
+
+    @Test
+    void readersLookForAReferenceThatMayBeStored() throws Exception {
+        LmqMessageStore store = start(new TestSettings(names.address()));
+        first.codeOfReference = CODE_OF_A_PLUG_IN;
+
+        CompletionStage<Void> all = burst(store, Qos.AT_MOST_ONCE, Qos.AT_MOST_ONCE, Qos.AT_MOST_ONCE);
+
+        assertThatThrownBy(() -> done(all)).hasMessageContaining("has not added the message");
+        assertThat(announced).containsExactly(START, ArrivalListener.UNKNOWN);
+    }
+
+    @Test
     void restoresALostReferenceForTheMessagesThatTheNewMasterHas() throws Exception {
         LmqMessageStore store = start(new TestSettings(names.address()));
         done(burst(store, Qos.AT_LEAST_ONCE, Qos.AT_MOST_ONCE, Qos.AT_LEAST_ONCE, Qos.AT_LEAST_ONCE));
@@ -266,7 +307,7 @@ final class FailoverTest {
         for (Qos qos : levels) {
             all.add(store.append(message(all.size(), qos)).toCompletableFuture());
         }
-        first.mayAnswer.complete(null);
+        cluster.calls().sends().loop().execute(() -> first.mayAnswer.complete(null)); // when the sequence has them all
         return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
     }
 
@@ -338,7 +379,7 @@ final class FailoverTest {
                         new PresentFormats()),
                 scheduler,
                 new PauseDetector(),
-                (queue, at, position, content, source) -> {},
+                (queue, at, position, content, source) -> announced.add(position),
                 Tracer.NONE,
                 meters);
     }
@@ -355,7 +396,7 @@ final class FailoverTest {
         return stage.toCompletableFuture().get(20, SECONDS);
     }
 
-    private record OfConnection(BooleanSupplier isConnected) implements PublishStore.Attempt {
+    record OfConnection(BooleanSupplier isConnected) implements PublishStore.Attempt {
         @Override
         public String key() {
             return "key";
@@ -388,6 +429,7 @@ final class FailoverTest {
         volatile @Nullable Runnable insteadOfReference;
         volatile Predicate<MessageExt> refuses = message -> false;
         volatile int code = ResponseCode.SUCCESS;
+        volatile int codeOfReference = ResponseCode.SUCCESS;
 
         Master() {
             endsAt(START);
@@ -424,7 +466,7 @@ final class FailoverTest {
             }
             message.setCommitLogOffset(end.getAndAdd(100));
             stored.add(message);
-            RemotingCommand response = ScriptedServer.code(code, "");
+            RemotingCommand response = ScriptedServer.code(Reference.sizeOf(message) > 0 ? codeOfReference : code, "");
             response.addExtField("msgId", String.format("7F00000100002A9F%016X", message.getCommitLogOffset()));
             return response;
         }

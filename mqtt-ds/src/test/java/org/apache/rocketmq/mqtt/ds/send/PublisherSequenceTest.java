@@ -3,8 +3,13 @@ package org.apache.rocketmq.mqtt.ds.send;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -17,7 +22,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.Offer;
@@ -41,6 +51,7 @@ import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
@@ -48,8 +59,10 @@ import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
+import org.apache.rocketmq.mqtt.ds.fetch.ScriptedQueue;
 import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
+import org.apache.rocketmq.mqtt.ds.send.FailoverTest.OfConnection;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -82,6 +95,12 @@ final class PublisherSequenceTest {
 
     private final AtomicLong logEnd = new AtomicLong(500);
     private volatile CompletableFuture<Void> mayAnswer = CompletableFuture.completedFuture(null);
+    /** The broker refuses each request with this message as busy. */
+    private volatile String refused = "";
+
+    private volatile Runnable whenRefused = () -> {};
+    private volatile Consumer<Offer> whenOffered = offer -> {};
+    private final EventLoopGroup clients = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private LmqMessageStore store;
 
     private final class Peer implements ArrivalListener {
@@ -91,7 +110,7 @@ final class PublisherSequenceTest {
 
         @Override
         public @Nullable CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues) {
-            if (!Set.copyOf(queues).equals(Set.of(LmqNames.of(new TopicFilter("a/1"))))) {
+            if (!queues.contains(LmqNames.of(new TopicFilter("a/1")))) {
                 return null;
             }
             CompletableFuture<Void> confirmed = new CompletableFuture<>();
@@ -101,7 +120,8 @@ final class PublisherSequenceTest {
 
         @Override
         public Awaited offer(Collection<QueueName> queues, @Nullable Offer offer) {
-            offered.add(Objects.requireNonNull(offer).message().payload().utf8());
+            whenOffered.accept(Objects.requireNonNull(offer));
+            offered.add(offer.message().payload().utf8());
             return Awaited.HERE;
         }
     }
@@ -115,8 +135,10 @@ final class PublisherSequenceTest {
                         Map.of("commitLogMaxOffset", "500", "bootTimestamp", "1", "brokerVersionDesc", "V4_9_7"),
                         "enableLmq=true\nenableMultiDispatch=true\nmaxMessageSize=4194304\n")
                 .answers(RequestCode.PULL_MESSAGE, request -> ScriptedServer.code(ResponseCode.PULL_NOT_FOUND, ""))
+                .queuesEndAt(0)
                 .answers(RequestCode.SEND_MESSAGE_V2, request -> stored(List.of(request.getBody())))
                 .answers(RequestCode.SEND_BATCH_MESSAGE, request -> stored(bodiesIn(request.getBody())));
+        cluster.eventLoops().use(clients, NioSocketChannel::new);
         done(cluster.start(600_000));
         Broker broker = Objects.requireNonNull(cluster.broker(BROKER));
         await().atMost(20, SECONDS).until(() -> broker.capabilities().sends().largestBatch() > 0);
@@ -151,6 +173,7 @@ final class PublisherSequenceTest {
         cluster.close();
         server.close();
         scheduler.close();
+        Future<?> unused = clients.shutdownGracefully(0, 0, SECONDS);
     }
 
     @Test
@@ -196,6 +219,153 @@ final class PublisherSequenceTest {
 
         confirm(0);
         done(burst);
+    }
+
+    @Test
+    void aBurstForTheSameQueuesDoesNotWaitForOtherGateways() throws Exception {
+        done(onClientLoop(() -> List.of(publish("a/1", "A"))));
+
+        done(onClientLoop(() -> List.of(publish("a/1", "B"), publish("a/1", "C"), publish("a/1", "D"))));
+
+        assertThat(confirmations).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void everyMessageWaitsForOtherGatewaysAfterABurstForSeveralQueues_MQTT_4_6_0_5() throws Exception {
+        done(onClientLoop(() -> List.of(publish("a/1", "A"), publish("a/2", "B"), publish("a/2", "C"))));
+
+        CompletionStage<Void> next = withCrowd(() -> publish("a/1", "D"));
+        assertThat(sent).containsExactlyInAnyOrder("A", "B", "C");
+
+        confirm(0);
+        done(next);
+    }
+
+    @Test
+    void aSharedBurstWaitsUntilOtherGatewaysKnowTheEarlierMessage_MQTT_4_6_0_5() throws Exception {
+        done(onClientLoop(() -> List.of(publish("a/1", "A"))));
+
+        CompletionStage<Void> second = withCrowd(() -> publish("a/2", "B"));
+        assertThat(sent).containsExactly("A");
+
+        confirm(0);
+        done(second);
+    }
+
+    @Test
+    void aSharedBurstDoesNotOvertakeAMessageThatIsBeingStored_MQTT_4_6_0_5() throws Exception {
+        refused = "A";
+        CompletionStage<Void> first = onClientLoop(() -> List.of(publish("a/2", "A")));
+        await().atMost(20, SECONDS).until(() -> meters.count("mqtt_store_retries") > 0);
+
+        CompletionStage<Void> second = withCrowd(() -> publish("a/3", "B"));
+        refused = "";
+
+        done(Stages.all(List.of(first, second)));
+        assertThat(sent).containsExactly("A", "B");
+    }
+
+    @Test
+    void aSharedBurstDoesNotWaitForAMessageOfAnotherParentTopic() throws Exception {
+        routes.add(new TopicFilter("b/1"));
+        done(store.append(message("b/1", OTHER, Qos.AT_MOST_ONCE, VALVE)));
+        refused = "B";
+
+        CompletionStage<Void> both = withCrowd(() -> Stages.all(List.of(publish("a/2", "A"), publish("b/1", "B"))));
+        refused = "";
+
+        done(both);
+    }
+
+    @Test
+    void theWaitingMessagesFailWithAMessageThatItsClientSendsAgain_MQTT_4_6_0_5() throws Exception {
+        AtomicBoolean isConnected = new AtomicBoolean(true);
+        CompletableFuture<Void> secondWaits = new CompletableFuture<>();
+        refused = "A";
+        whenRefused = () -> {
+            secondWaits.orTimeout(20, SECONDS).join();
+            isConnected.set(false);
+        };
+        CompletionStage<Void> first = store.appendOnce(
+                message("a/2", "A", Qos.EXACTLY_ONCE, PUMP), "key", false, new OfConnection(isConnected::get));
+        CompletionStage<Void> second = store.append(message("a/3", "B", Qos.AT_LEAST_ONCE, PUMP));
+
+        cluster.calls().sends().loop().execute(() -> secondWaits.complete(null)); // when the sequence has both
+
+        assertThatThrownBy(() -> done(first)).hasMessageContaining("system busy");
+        assertThatThrownBy(() -> done(second)).hasMessageContaining("system busy");
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
+    void aMessageWithoutSubscribersDoesNotWaitForOtherGateways() throws Exception {
+        done(publish("a/1", "A"));
+
+        done(publish("a/4", "B"));
+
+        assertThat(confirmations).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void theFirstMessageOfAConnectionIsNotOffered_MQTT_4_6_0_5() throws Exception {
+        done(store.append(message("a/2", "A", Qos.AT_LEAST_ONCE, PUMP), new PublishHistory()));
+        done(publishAfterAPause("V", VALVE, BROKER));
+
+        assertThat(offered).containsExactly("V");
+    }
+
+    @Test
+    void thePublisherKnowsOfAnOfferBeforeASubscriberCanAnswer() throws Exception {
+        Message message = message("a/2", "A", Qos.AT_LEAST_ONCE, PUMP);
+        PublishHistory history = quietSince(message, BROKER);
+        List<Boolean> known = new CopyOnWriteArrayList<>();
+        whenOffered = offer -> known.add(history.isOffered());
+
+        done(store.append(message, history));
+
+        assertThat(known).containsExactly(true);
+    }
+
+    @Test
+    void anOfferWhoseWriteFailsGetsNoPlace() {
+        CompletableFuture<Offer> taken = new CompletableFuture<>();
+        whenOffered = taken::complete;
+        server.answers(
+                RequestCode.SEND_MESSAGE_V2, request -> ScriptedServer.code(ResponseCode.MESSAGE_ILLEGAL, "illegal"));
+
+        assertThatThrownBy(() -> done(publishAfterAPause("A", PUMP, BROKER))).hasMessageContaining("illegal");
+
+        assertThat(taken.thenCompose(Offer::place))
+                .succeedsWithin(Duration.ofSeconds(20))
+                .isEqualTo(Offer.Place.NOWHERE);
+    }
+
+    @Test
+    void aSharedBurstThatIsNotStoredDoesNotHoldUpItsLoop() throws Exception {
+        refused = "A";
+        CompletionStage<Void> held = onClientLoop(() -> {
+            List<CompletionStage<Void>> all = new ArrayList<>(crowd());
+            all.add(publish("a/2", "A"));
+            return all;
+        });
+        await().atMost(20, SECONDS).until(() -> meters.count("mqtt_store_shared_bursts") > 0);
+
+        done(onClientLoop(() -> List.of(store.append(message("a/3", "V", Qos.AT_MOST_ONCE, VALVE)))));
+
+        refused = "";
+        done(held);
+    }
+
+    @Test
+    void publishersShareNoBurstAtABrokerThatHasReachedItsQuota() throws Exception {
+        server.answers(
+                RequestCode.QUERY_CONSUME_QUEUE,
+                request -> new ScriptedQueue(List.of(1L), 0, List.of()).positions(List.of(1L)));
+        Brokers.reachQuota(Objects.requireNonNull(cluster.broker(BROKER)));
+
+        done(onClientLoop(this::crowd));
+
+        assertThat(meters.count("mqtt_store_shared_bursts")).isZero();
     }
 
     @Test
@@ -264,14 +434,40 @@ final class PublisherSequenceTest {
         return store.append(message(topic, name, Qos.AT_MOST_ONCE, PUMP));
     }
 
-    /** The connection has published to the topic an hour ago. */
     private CompletionStage<Void> publishAfterAPause(String name, ClientId publisher, String lastBroker) {
         Message message = message("a/2", name, Qos.AT_LEAST_ONCE, publisher);
+        return store.append(message, quietSince(message, lastBroker));
+    }
+
+    /** The connection has published to the topic an hour ago. */
+    private PublishHistory quietSince(Message message, String lastBroker) {
         PublishHistory history = new PublishHistory();
         long then = cluster.host().nanos() - Duration.ofHours(1).toNanos();
         history.brokerIfQuiet(message.topic(), then, then);
         history.stored(message, lastBroker);
-        return store.append(message, history);
+        return history;
+    }
+
+    /** Publishes in one turn of the loop, as for packets that were read together. */
+    private CompletionStage<Void> onClientLoop(Supplier<List<CompletionStage<Void>>> publish) {
+        return CompletableFuture.supplyAsync(publish, clients).thenCompose(Stages::all);
+    }
+
+    /** Publishes together with enough other clients for a shared burst, and waits until that burst is stored. */
+    private CompletionStage<Void> withCrowd(Supplier<CompletionStage<Void>> publish) throws Exception {
+        CompletableFuture<CompletionStage<Void>> own = new CompletableFuture<>();
+        done(onClientLoop(() -> {
+            own.complete(publish.get());
+            return crowd();
+        }));
+        assertThat(meters.count("mqtt_store_shared_bursts")).isPositive();
+        return own.join();
+    }
+
+    private List<CompletionStage<Void>> crowd() {
+        return IntStream.range(0, SharedBursts.FEWEST_MESSAGES)
+                .mapToObj(i -> store.append(message("a/3", OTHER, Qos.AT_MOST_ONCE, new ClientId(OTHER + i))))
+                .toList();
     }
 
     private void storeOther() throws Exception {
@@ -288,6 +484,10 @@ final class PublisherSequenceTest {
     }
 
     private RemotingCommand stored(List<byte[]> bodies) {
+        if (bodies.stream().anyMatch(body -> refused.equals(new String(body, StandardCharsets.UTF_8)))) {
+            whenRefused.run();
+            return ScriptedServer.code(ResponseCode.SYSTEM_BUSY, "[OVERLOAD]system busy");
+        }
         List<String> ids = new ArrayList<>();
         for (byte[] body : bodies) {
             if (body.length == 1) {

@@ -170,6 +170,21 @@ final class RepeatedMessagesTest {
     }
 
     @Test
+    void searchesForARepeatedMessageWhileItWaitsForAnEarlierOne() {
+        List<String> sought = new CopyOnWriteArrayList<>();
+        server.answers(RequestCode.QUERY_MESSAGE, request -> {
+            sought.add(request.getExtFields().get("key"));
+            return null;
+        });
+
+        for (String key : List.of(KEY, "next")) {
+            CompletionStage<Void> unused = store.appendOnce(MESSAGE, key, true, () -> true);
+        }
+
+        await().atMost(20, SECONDS).until(() -> sought.contains(MessageCodec.uniqueKeyOf("next")));
+    }
+
+    @Test
     void aRepeatedMessageGetsNoSerial() throws Exception {
         PublishHistory history = new PublishHistory();
 

@@ -70,6 +70,16 @@ final class ReplicationWaiterTest {
     }
 
     @Test
+    void theFirstAnswerDoesNotCountForAMessageWithoutAPosition() {
+        ends = CompletableFuture.completedStage(new CommitLogEnds(100, 100));
+        CompletableFuture<Void> message = await(-1);
+        report(150, 100);
+        assertThat(message).isNotDone();
+        report(150, 150);
+        assertThat(message).isCompleted();
+    }
+
+    @Test
     void asksOnceForAllMessages() {
         CompletableFuture<Void> next = await(80).thenCompose(copied -> await(100));
         CompletableFuture<Void> other = await(120);
