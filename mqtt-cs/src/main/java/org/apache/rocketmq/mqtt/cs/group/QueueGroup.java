@@ -2,6 +2,9 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
@@ -14,9 +17,9 @@ public final class QueueGroup {
 
     private QueueGroup() {}
 
-    /** Opens a named queue for one more member, as {@link SharedGroups#open(GroupName, GroupServices)} opens a group. */
-    public static LocalGroup open(SharedGroups groups, GroupName name, GroupServices loop, QueueFactory factory) {
-        return groups.open(name, loop, factory);
+    /** The groups of a gateway, which include its named queues. */
+    public static SharedGroups newGroups(Peers peers, Nodes nodes, Meters meters, QueueFactory queues) {
+        return new SharedGroups(peers, nodes, meters, queues);
     }
 
     /** See {@link GroupConnection#ask}. */

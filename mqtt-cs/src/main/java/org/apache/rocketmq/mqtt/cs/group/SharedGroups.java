@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class SharedGroups {
 
     private final GroupPeers peers;
+    private final @Nullable QueueFactory queues;
 
     private final ConcurrentHashMap<GroupName, Entry> groups = new ConcurrentHashMap<>();
     /** The results of the last {@link #count}, by the ids of the groups. */
@@ -38,8 +39,14 @@ public final class SharedGroups {
     /** @param uses number of open memberships, and 1 if members on other gateways need the group; the last closes it */
     private record Entry(LocalGroup group, int uses) {}
 
+    /** For shared subscriptions only. A gateway's own instance also opens named queues. */
     public SharedGroups(Peers peers, Nodes nodes, Meters meters) {
+        this(peers, nodes, meters, null);
+    }
+
+    SharedGroups(Peers peers, Nodes nodes, Meters meters, @Nullable QueueFactory queues) {
         this.peers = new GroupPeers(peers, nodes);
+        this.queues = queues;
         meters.gauge("mqtt_shared_groups", () -> status().size());
         meters.gauge("mqtt_shared_members", () -> sum(GroupStatus::members));
         meters.gauge("mqtt_shared_unfinished", () -> sum(GroupStatus::unfinished));
@@ -75,18 +82,14 @@ public final class SharedGroups {
     /**
      * Opens a group for one more member, until this one {@linkplain LocalGroup#leave leaves}.
      *
-     * @param name of a shared subscription; the members of a named queue use {@link QueueGroup#open}
+     * @param name of a shared subscription or a named queue
      * @param loop event loop for the group if this is its first member here
      */
     public LocalGroup open(GroupName name, GroupServices loop) {
-        if (name.isQueue()) {
+        if (name.isQueue() && queues == null) {
             throw new IllegalArgumentException("group: " + name + " (expected: a shared subscription)");
         }
-        return open(name, loop, null);
-    }
-
-    /** @param ofQueue null for a shared subscription */
-    LocalGroup open(GroupName name, GroupServices loop, @Nullable QueueFactory ofQueue) {
+        QueueFactory ofQueue = name.isQueue() ? queues : null;
         return groups.compute(
                         name,
                         (key, entry) -> entry == null

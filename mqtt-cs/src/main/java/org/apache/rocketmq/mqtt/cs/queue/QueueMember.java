@@ -101,7 +101,7 @@ public final class QueueMember implements GroupMember {
         this.loop = loop;
         this.role = role;
         this.name = GroupName.ofQueue(queue);
-        this.group = QueueGroup.open(groups, name, loop, QueueRequests::withSession);
+        this.group = groups.open(name, loop);
         this.joined = group.join(this, OrderBy.NONE);
     }
 

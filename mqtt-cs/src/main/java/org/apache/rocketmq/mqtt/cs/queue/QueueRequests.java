@@ -38,7 +38,7 @@ import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
  * Answers the requests of the members of a named queue, one after another, at the gateway that holds it. Each member has
  * one request at a time. A failure ends the session, and the members ask the next one. Event loop only.
  */
-final class QueueRequests implements GroupRules {
+public final class QueueRequests implements GroupRules {
 
     /** Up to this backlog, each get counts the queue again. */
     private static final int SHORT_BACKLOG = 32;
@@ -70,7 +70,7 @@ final class QueueRequests implements GroupRules {
     }
 
     /** The {@link QueueFactory} of all queues. */
-    static QueueFactory.Parts withSession(
+    public static QueueFactory.Parts withSession(
             GroupName name, GroupServices loop, GroupSession.Listener listener, GroupDispatcher dispatcher) {
         QueueSession session = new QueueSession(name, loop, listener);
         return new QueueFactory.Parts(session, new QueueRequests(session, dispatcher));

@@ -15,11 +15,13 @@ import org.apache.rocketmq.mqtt.cs.access.LateChecks;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
+import org.apache.rocketmq.mqtt.cs.group.QueueGroup;
 import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
 import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
 import org.apache.rocketmq.mqtt.cs.guard.TenantRates;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
+import org.apache.rocketmq.mqtt.cs.queue.QueueRequests;
 import org.apache.rocketmq.mqtt.cs.session.publish.LeaseWaiters;
 import org.apache.rocketmq.mqtt.cs.session.publish.PublishServices;
 import org.apache.rocketmq.mqtt.cs.session.subscribe.SubscribeChecks;
@@ -106,7 +108,8 @@ public record NodeServices(
                 settings.maxSubscriptionsPerClient(),
                 PluginSessions.complete(ports.sessions()),
                 new SubscriptionMemory(Runtime.getRuntime().maxMemory() / 2));
-        SharedGroups groups = new SharedGroups(ports.peers(), ports.nodes(), ports.meters());
+        SharedGroups groups =
+                QueueGroup.newGroups(ports.peers(), ports.nodes(), ports.meters(), QueueRequests::withSession);
         LeaseWaiters leaseWaiters = new LeaseWaiters(host, ports.nodes());
         return new NodeServices(
                 host,
