@@ -30,14 +30,6 @@ public sealed interface Author {
                             || storeHost.equals(message.getStoreHost())
                             || (wasHeldBack(message) && message.getStoreTimestamp() >= afterMarkMillis));
         }
-
-        /** A delayed or transactional message keeps the store host of the master that has received it. */
-        private static boolean wasHeldBack(MessageExt message) {
-            return message.getProperty(MessageConst.PROPERTY_REAL_TOPIC) != null
-                    || message.getProperty(MessageConst.PROPERTY_TIMER_DEQUEUE_MS) != null
-                    || MessageSysFlag.getTransactionValue(message.getSysFlag())
-                            == MessageSysFlag.TRANSACTION_COMMIT_TYPE;
-        }
     }
 
     /**
@@ -45,11 +37,27 @@ public sealed interface Author {
      *
      * @param sinceMillis the time of the mark, by the clock of the present master
      * @param knownStoreHost of the known master, which may have stored further messages after that time
+     * @param afterMarkMillis as for {@link Seen}
      */
-    record Unseen(long sinceMillis, SocketAddress knownStoreHost) implements Author {
+    record Unseen(long sinceMillis, SocketAddress knownStoreHost, long afterMarkMillis) implements Author {
+        /**
+         * The store host says nothing about a message that was held back. The slave may release a message that the known master
+         * has received, and readers would skip it. Or the known master has released a message of the slave just before the
+         * mark, and readers would repeat it. See {@code AuthorTest#onlyItsTimeShowsWhoHasReleasedADelayedMessage}.
+         */
         @Override
         public boolean hasStored(MessageExt message) {
-            return message.getStoreTimestamp() >= sinceMillis && !knownStoreHost.equals(message.getStoreHost());
+            return wasHeldBack(message)
+                    ? message.getStoreTimestamp() >= afterMarkMillis
+                    : message.getStoreTimestamp() >= sinceMillis && !knownStoreHost.equals(message.getStoreHost());
         }
+    }
+
+    /** A delayed or transactional message keeps the store host of the master that has received it. */
+    private static boolean wasHeldBack(MessageExt message) {
+        return message.getProperty(MessageConst.PROPERTY_REAL_TOPIC) != null
+                || message.getProperty(MessageConst.PROPERTY_TIMER_DEQUEUE_MS) != null
+                || MessageSysFlag.getTransactionValue(message.getSysFlag())
+                        == MessageSysFlag.TRANSACTION_COMMIT_TYPE;
     }
 }

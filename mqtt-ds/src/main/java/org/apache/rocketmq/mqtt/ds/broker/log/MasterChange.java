@@ -127,7 +127,8 @@ public record MasterChange(
         between.removeIf(former -> former.sinceMillis() == term.bootMillis());
         SocketAddress knownStoreHost = storeHostAt(broker.addressOfKnownMaster());
         if (broker.hadSlave() && knownStoreHost != null) {
-            between.add(new Author.Unseen(term.bootMillis() + uptimeAtMark(runtimeInfo), knownStoreHost));
+            long markMillis = term.bootMillis() + uptimeAtMark(runtimeInfo);
+            between.add(new Author.Unseen(markMillis, knownStoreHost, markMillis + CLOCK_MARGIN_MILLIS));
         }
         return between;
     }
