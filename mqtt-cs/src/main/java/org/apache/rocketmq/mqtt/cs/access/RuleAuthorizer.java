@@ -363,7 +363,7 @@ public final class RuleAuthorizer implements Authorizer {
         Rule rule = sources.firstMatch(request);
         boolean allowed = rule == null ? request.isAllowedWithoutRule(sources.allowByDefault()) : rule.allows();
         if (!allowed && LOG.isDebugEnabled()) {
-            LOG.debug("client={} denied by {}", request.person.client(), causeOfDenial(request));
+            LOG.debug("client={} is denied: {}", request.person.client(), causeOfDenial(request));
         }
         return allowed;
     }
