@@ -100,7 +100,7 @@ final class BacklogTrimmer {
         if (running != null || (last != null && (last.displaces(next) || !last.isOutdated()))) {
             return;
         }
-        // The new scan replaces the old one, whose topics would stay in the memory budget
+        // The new scan replaces the old scan. Its topics would otherwise stay in the memory budget
         // (BacklogTrimmerTest#freesTheTopicsOfAllScansAtTheFirstMessageBehindThem).
         if (last != null) {
             last.release();

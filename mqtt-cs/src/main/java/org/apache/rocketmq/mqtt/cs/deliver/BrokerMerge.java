@@ -466,7 +466,7 @@ final class BrokerMerge extends QueueDelivery.Merge {
     }
 
     /**
-     * Whether all queues have passed the messages before a log position. A queue may have got a message whose
+     * Whether all queues have passed the messages before a log position. A queue may have got a message while its
      * notification still waits for the event loop, so the reported changes are applied first.
      * See {@code BrokerMergeTest#hasNotReachedAMessageWhoseNotificationStillWaits}.
      */

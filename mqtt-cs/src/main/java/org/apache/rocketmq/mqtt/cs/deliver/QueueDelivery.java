@@ -514,7 +514,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
         // A limit keeps only the newest messages of this topic. Whether this message is among them depends on the later
         // ones, so it waits while the trimmer reads those (BacklogLimitsTest#eachRuleCountsItsOwnTopicsOfAQueue). The
-        // limit does not apply to the retry queue, whose copies have no order
+        // limit does not apply to the retry queue, because its copies have no order
         // (BacklogTrimmerTest#copiesInTheRetryQueueDoNotDisplaceEachOther).
         if (omission == null
                 && subscription.isOrdered

@@ -71,7 +71,7 @@ final class ChangeBatch {
     }
 
     /**
-     * Adds a change of an earlier connection, whose last write may have reached the store. So the end of its messages
+     * Adds a change of an earlier connection. Its last write may have reached the store, so the end of its messages
      * must be written. See {@code ChangeBatchTest#writesTheEndOfAnInheritedMessage}.
      */
     void addInherited(SessionChange change) {

@@ -132,7 +132,7 @@ final class FedEntries {
                 : reader.queue().unconfirmedFrom(window.start() == null ? start.offset() : window.end());
         List<FeedEntry> unread = new ArrayList<>(entries.size());
         for (FeedEntry each : entries) {
-            // Only a pull can place an entry whose offset in the bucket is unknown, or that is before the reader's
+            // Only a pull can place an entry if its offset in the bucket is unknown, or if it is before the reader's
             // start. (ReaderWithBucketTest#anEntryWithoutItsOffsetIsPulled)
             if (each.sighting() == null || each.position() < view.earliest) {
                 pullTo(last);

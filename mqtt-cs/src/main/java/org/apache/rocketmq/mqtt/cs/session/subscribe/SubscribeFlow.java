@@ -212,7 +212,7 @@ public final class SubscribeFlow {
     }
 
     /**
-     * Changes with each slice of filters that begins late, or whose retained messages are read. Progress starts the
+     * Changes with each slice of filters that begins late, or has got its retained messages. Progress starts the
      * deadline again, or a large SUBSCRIBE could never finish.
      * See {@code ManySubscriptionsTest#aSlowSubscribeThatAdvancesIsAnsweredBeforeLaterOnes}.
      */
