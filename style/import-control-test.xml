@@ -30,6 +30,7 @@
     <allow pkg="com.hivemq.client"/>
     <allow pkg="org.eclipse.paho"/>
     <allow pkg="tech.kwik"/>
+    <allow class="org.apache.rocketmq.mqtt.embedded.FreePorts"/>
 
     <!-- Looks for inputs that do harm. -->
     <subpackage name="hostile">

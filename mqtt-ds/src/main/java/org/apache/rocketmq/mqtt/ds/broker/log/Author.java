@@ -57,7 +57,6 @@ public sealed interface Author {
     private static boolean wasHeldBack(MessageExt message) {
         return message.getProperty(MessageConst.PROPERTY_REAL_TOPIC) != null
                 || message.getProperty(MessageConst.PROPERTY_TIMER_DEQUEUE_MS) != null
-                || MessageSysFlag.getTransactionValue(message.getSysFlag())
-                        == MessageSysFlag.TRANSACTION_COMMIT_TYPE;
+                || MessageSysFlag.getTransactionValue(message.getSysFlag()) == MessageSysFlag.TRANSACTION_COMMIT_TYPE;
     }
 }
