@@ -88,6 +88,10 @@ final class OtherGatewayTest {
         return answer;
     }
 
+    private void tell(GroupCall call) {
+        assertThat(ask(call)).isCompleted();
+    }
+
     private void answerDelayed(GroupAnswer answer) {
         assertThat(delayed).hasSize(1);
         isDelayed = call -> false;
@@ -118,7 +122,7 @@ final class OtherGatewayTest {
     /** The real gateway holds the group, and its only member is at the other gateway. */
     private void giveAMessageToTheOtherGateway() {
         one.subscribe(SHARED, 1);
-        ask(members(1, false));
+        tell(members(1, false));
         one.send(Bytes.unsubscribe(2, SHARED));
         one.ignore();
         here.store("a", "m", 1);
@@ -134,7 +138,7 @@ final class OtherGatewayTest {
 
     private void giveAMessageTo(long member) {
         Message message = new Message(new TopicName("a"), Payload.ofUtf8("m"), Qos.AT_LEAST_ONCE, false, null);
-        ask(new GroupCall.Give(
+        tell(new GroupCall.Give(
                 GROUP,
                 member,
                 List.of(new GroupCall.Entry(1, 1, Qos.AT_LEAST_ONCE, "broker", 0, 0, message, null, false, 0, 0))));
@@ -175,7 +179,7 @@ final class OtherGatewayTest {
         calls.clear();
 
         CompletionStage<GroupAnswer> stop = send(members(1, true));
-        ask(returned); // the member gets the message again before its stop takes effect
+        tell(returned); // the member gets the message again before its stop takes effect
 
         assertThat(stop).isCompleted();
         assertThat(calls(GroupCall.Give.class))
@@ -213,7 +217,7 @@ final class OtherGatewayTest {
         long member = joinAtTheOtherGateway();
         giveAMessageTo(member);
 
-        ask(new GroupCall.Dismiss(GROUP, member));
+        tell(new GroupCall.Dismiss(GROUP, member));
         pass(2, Duration.ofSeconds(1));
 
         assertThat(calls(GroupCall.Keeps.class)).hasSize(understand ? 1 : 0);
@@ -223,7 +227,7 @@ final class OtherGatewayTest {
     void aMemberOfARestartedGatewayIsNewAlthoughItHasTheSameNumber() {
         giveAMessageToTheOtherGateway();
 
-        ask(members(2, false));
+        tell(members(2, false));
 
         assertThat(calls(GroupCall.Give.class))
                 .extracting(give -> give.entries().size())
@@ -238,7 +242,7 @@ final class OtherGatewayTest {
         isDelayed = call -> true;
         pass(4, Duration.ofSeconds(1));
         if (namesThem) {
-            ask(members(1, false));
+            tell(members(1, false));
         }
 
         answerDelayed(GroupAnswer.NO);
@@ -254,7 +258,7 @@ final class OtherGatewayTest {
         CompletionStage<Void> closed = here.closeGroups();
         pass(10, check);
         assertThat(closed).isNotDone();
-        ask(answerToFirstMessage(null));
+        tell(answerToFirstMessage(null));
         pass(2, check);
 
         assertThat(closed).isCompleted();
