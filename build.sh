@@ -13,7 +13,7 @@ Builds the gateway in distribution/target/rocketmq-mqtt, without checks, tests a
   bench      builds mqtt-bench instead, and prints the folder with its classes/ and lib/
   simulation the same for mqtt-simulation
 
-needs: a JDK, 17 or later (PATH or JAVA_HOME), and Maven 3.8.7 or later
+needs: a JDK, 25 or later (PATH or JAVA_HOME), and Maven 3.10 or later
 END
 }
 
@@ -73,9 +73,9 @@ show_progress() {
 }
 
 build() {
-    command -v mvn >/dev/null || die "needs Maven 3.8.7 or later: there is no mvn in PATH"
+    command -v mvn >/dev/null || die "needs Maven 3.10 or later: there is no mvn in PATH"
     javac=${JAVA_HOME:+$JAVA_HOME/bin/}javac
-    command -v "$javac" >/dev/null || die "needs a JDK, 17 or later: $javac is missing (set JAVA_HOME or PATH)"
+    command -v "$javac" >/dev/null || die "needs a JDK, 25 or later: $javac is missing (set JAVA_HOME or PATH)"
     mkdir -p "$QUICK" || exit 1
     say "building the $PART (the first time, Maven fetches libraries); log: $QUICK/build.log"
     START=$(date +%s)

@@ -37,17 +37,15 @@
     <grpc.version>1.53.0</grpc.version>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <root>${maven.multiModuleProjectDirectory}</root>
     <build.folder>target</build.folder>
     <!-- Test classes at the same time, each in a JVM of its own. Four modules are built at once (.mvn/maven.config), because their tests wait half of the time. -->
     <tests.at.once>1</tests.at.once>
     <!-- A JUnit tag expression. -->
     <tests.tags>!slow</tests.tags>
-    <!-- Flags that only newer JDKs know; the profiles at the end fill them. -->
-    <jdk.test.flags/>
+    <!-- The profile huge-pages fills it. -->
     <os.test.flags/>
-    <jdk.lint/>
 
     <!-- Prove every bump by a real resolve, classifiers included: a listed version is not always one that can be fetched. -->
     <netty.version>4.2.21.Final</netty.version>
@@ -89,7 +87,7 @@
     <mockito.version>5.24.0</mockito.version>
 
     <palantir.version>2.103.0</palantir.version>
-    <checkstyle.version>12.3.1</checkstyle.version><!-- 14 does not load on JDK 17 -->
+    <checkstyle.version>14.6.0</checkstyle.version>
   </properties>
 
   <dependencyManagement>
@@ -687,7 +685,7 @@
               The leak detector watches every buffer, but records only where it was created: a record costs a stack trace.
               Key stores in memory would derive a key from their password in 10,000 rounds, for each TLS context.
             -->
-            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false -Dio.netty.allocator.type=pooled -Djdk.tls.server.disableExtensions=server_name,session_ticket -Dtls.server.mode=disabled -Dtls.test.mode.enable=false -Dkeystore.pkcs12.keyPbeIterationCount=1 ${jdk.test.flags} ${os.test.flags}</argLine>
+            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false -Dio.netty.allocator.type=pooled -Djdk.tls.server.disableExtensions=server_name,session_ticket -Dtls.server.mode=disabled -Dtls.test.mode.enable=false -Dkeystore.pkcs12.keyPbeIterationCount=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${os.test.flags}</argLine>
           </configuration>
         </plugin>
 
@@ -764,10 +762,10 @@
               <configuration>
                 <rules>
                   <requireMavenVersion>
-                    <version>[3.8.7,)</version>
+                    <version>[3.10,)</version>
                   </requireMavenVersion>
                   <requireJavaVersion>
-                    <version>[17,)</version>
+                    <version>[25,)</version>
                   </requireJavaVersion>
                   <requirePluginVersions>
                     <banSnapshots>false</banSnapshots>
@@ -892,8 +890,9 @@
                   -processing: says that no annotation processor claims the annotations of a test.
                   -classfile:  reports annotations that third-party class files mention and do not ship.
                   -serial:     nothing here is ever serialised by Java; exceptions would each need a dead field.
+                  -this-escape: matters only for subclasses, and most of our classes are final.
                 -->
-                <arg>-Xlint:all,-processing,-classfile,-serial${jdk.lint}</arg>
+                <arg>-Xlint:all,-processing,-classfile,-serial,-this-escape</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
@@ -993,25 +992,6 @@
       </activation>
       <properties>
         <os.test.flags>-XX:+UseTransparentHugePages</os.test.flags>
-      </properties>
-    </profile>
-    <profile>
-      <id>jdk21-and-later</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <!-- javac 17 does not know this one, so it cannot be what keeps the build green here. -->
-        <jdk.lint>,-this-escape</jdk.lint>
-      </properties>
-    </profile>
-    <profile>
-      <id>jdk24-and-later</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <jdk.test.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jdk.test.flags>
       </properties>
     </profile>
   </profiles>

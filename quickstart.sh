@@ -14,7 +14,7 @@ usage: ./quickstart.sh [--port N] [--amqp-port N] [--namesrv-port N] [--broker-p
   --admin-port N     web console, REST API, /metrics (9090)
   --stop-after       stops the gateway at the end; without it, it is left running
 
-needs: a JDK, 17 or later (PATH or JAVA_HOME), and for the first build Maven 3.8.7 or later
+needs: a JDK, 25 or later (PATH or JAVA_HOME), and for the first build Maven 3.10 or later
 exit code: 0 if every message arrived
 END
 }
@@ -56,7 +56,7 @@ else GREEN='' RED='' BOLD='' PLAIN=''; fi
 check_java() {
     java=${JAVA_HOME:+$JAVA_HOME/bin/}java
     version=$("$java" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' | sed -n 1p)
-    [ "${version:-0}" -ge 17 ] || die "needs a JDK, 17 or later: $java is ${version:+version }${version:-missing} (set JAVA_HOME or PATH)"
+    [ "${version:-0}" -ge 25 ] || die "needs a JDK, 25 or later: $java is ${version:+version }${version:-missing} (set JAVA_HOME or PATH)"
 }
 
 # ---- gateway --------------------------------------------------------------------------------------------------------

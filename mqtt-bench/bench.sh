@@ -11,7 +11,7 @@ usage: mqtt-bench/bench.sh SCENARIO [--name value ...]     (bench.sh scenarios l
        mqtt-bench/bench.sh ports [NUMBER]     (free TCP ports, for scripts)
 
 environment: JAVA_HOME, JAVA_OPTS (for scenarios; micro has the JMH option -jvmArgsAppend)
-needs: a JDK (17 or later) and Maven 3.8.7 or later
+needs: a JDK (25 or later) and Maven 3.10 or later
 END
         exit 0
         ;;

@@ -14,7 +14,7 @@ as possible, and printed with the command that repeats it. With --front the clie
 also move after each packet. With --races the clients act at the same time, and final states and causal order are checked.
 
 environment: JAVA_HOME, JAVA_OPTS of the clients
-needs: mosquitto, a JDK (17 or later) and Maven 3.8.7 or later
+needs: mosquitto, a JDK (25 or later) and Maven 3.10 or later
 exit code: 0 if docs/reference/differences.md lists all differences that were found
 END
 }

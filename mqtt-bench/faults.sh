@@ -28,7 +28,7 @@ RocketMQ opens its ports for replication on all addresses of the host; docs/inte
   others    see "mqtt-bench/bench.sh faults --help" (or "stress --help", "cross --help", "front --help", "hosts --help")
 
 environment: JAVA_HOME, JAVA_OPTS of the load program
-needs: a JDK (17 or later) and Maven 3.8.7 or later; for full-disk, user namespaces, unshare and nsenter;
+needs: a JDK (25 or later) and Maven 3.10 or later; for full-disk, user namespaces, unshare and nsenter;
        for hosts, root or user namespaces, /dev/net/tun, unshare, gcc, ip and nft
 exit code: 0 if no message was lost and no promise of MQTT was broken; for hosts, if also all times were kept
 END

@@ -17,7 +17,7 @@ have finished. To repeat a part, delete its folder. RocketMQ opens its port for 
   --trial            tiny sizes, to see that all parts run; the figures mean nothing
 
 environment: JAVA_HOME
-needs: Linux, a JDK (17 or later), Maven 3.8.7 or later, ulimit -Hn of 20,000, and in PATH mosquitto, rabbitmq-server and epmd
+needs: Linux, a JDK (25 or later), Maven 3.10 or later, ulimit -Hn of 20,000, and in PATH mosquitto, rabbitmq-server and epmd
 exit code: 0 if all chosen parts have finished without a fault, 1 otherwise, 2 if the command line is wrong
 END
 }

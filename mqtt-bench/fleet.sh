@@ -20,7 +20,7 @@ a backend, and all cars get a firmware. RocketMQ opens its port for replication 
   others                  see "mqtt-bench/bench.sh mixed-fleet --help"
 
 environment: JAVA_HOME, JAVA_OPTS of the load program
-needs: Linux, a JDK (17 or later), Maven 3.8.7 or later, and more open files than devices (ulimit -n);
+needs: Linux, a JDK (25 or later), Maven 3.10 or later, and more open files than devices (ulimit -n);
        openssl for nodes with TLS that it starts
 exit code: 0 if all checks pass, 1 after a finding, 2 if the command line is wrong
 END

@@ -21,7 +21,7 @@ acknowledged messages are compared with delivered ones.
   others       follow these; see "mqtt-bench/bench.sh kill --help"
 
 environment: JAVA_HOME, MQTT_JAVA_OPTS and MQTT_<KEY> of the gateway, JAVA_OPT_EXT of the broker, JAVA_OPTS of the load program
-needs: a JDK (17 or later) and Maven 3.8.7 or later
+needs: a JDK (25 or later) and Maven 3.10 or later
 exit code: 0 if no acknowledged message is missing, none of QoS 2 arrived twice, and the order was kept
 END
 }

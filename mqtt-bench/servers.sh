@@ -22,7 +22,7 @@ RocketMQ opens some ports on all addresses of the host; docs/internals/measuring
   --distribution FOLDER  measure this distribution, and do not build one
 
 environment: JAVA_HOME, JAVA_OPTS of the load program
-needs: a JDK (17 or later) and Maven 3.8.7 or later
+needs: a JDK (25 or later) and Maven 3.10 or later
 exit code: 0 if this gateway and RocketMQ lost no message and broke no promise of MQTT
 TEXT
 }

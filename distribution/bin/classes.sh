@@ -1,18 +1,15 @@
 # shellcheck shell=sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# Archives of loaded classes, with which processes start faster. From Java 25 on they are AOT caches, which also have profiles of methods (JEP 515), so that
+# Archives of loaded classes, with which processes start faster. They are AOT caches, which also have profiles of methods (JEP 515), so that
 # the compilers take less time from the first clients. common.sh reads this file. A trial run with its own data and ports writes the archives: in the background
 # after a start, or for a container image with the command "archive". Processes also start without one.
-
-has_aot() { [ "$JAVA_MAJOR" -ge 25 ]; }
 
 # The archive for the jars of a role. It has another name after a change of Java, of the collector or of the jars.
 archive_of() {
     lib=$(lib_of "$1")
     key=$({ printf '%s\n' "$JAVA_TEXT$(heap_options "$1")" && ls "$lib" && cat "$lib"/mqtt-*.jar; } 2>/dev/null | cksum)
-    if has_aot; then suffix=aot; else suffix=jsa; fi
-    printf '%s\n' "$RUN/${lib##*/}.${key%% *}.$suffix"
+    printf '%s\n' "$RUN/${lib##*/}.${key%% *}.aot"
 }
 
 lib_of() {
@@ -21,7 +18,7 @@ lib_of() {
 
 # The JVM option with which a process uses an archive.
 archive_option() {
-    if has_aot; then printf '%s\n' "-XX:AOTCache=$1"; else printf '%s\n' "-XX:SharedArchiveFile=$1"; fi
+    printf '%s\n' "-XX:AOTCache=$1"
 }
 
 # Options of the user for class data sharing or an AOT cache replace the archives.
@@ -59,15 +56,11 @@ begin_trial() {
     trial=$1
     shift
     if [ "$trial" = embedded ]; then log=logback-embedded.xml; else log=logback.xml; fi
-    if has_aot; then
-        # The cache would otherwise contain machine code, which crashes on a processor with fewer instructions.
-        set -- -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching "$@"
-    else
-        set -- -XX:TieredStopAtLevel=1 "$@"
-    fi
+    # The cache would otherwise contain machine code, which crashes on a processor with fewer instructions.
+    set -- -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching "$@"
     # The options are several words.
-    # shellcheck disable=SC2046
-    nice -n 19 "$JAVA" -Dmqtt.role="$trial-trial" -Dmqtt.home="$HOME_DIR" -Dmqtt.logs="$TRIAL" $(newer_java_options) $(common_options "$trial") \
+    # shellcheck disable=SC2046,SC2086
+    nice -n 19 "$JAVA" -Dmqtt.role="$trial-trial" -Dmqtt.home="$HOME_DIR" -Dmqtt.logs="$TRIAL" $ACCESS_OPTIONS $(common_options "$trial") \
         $(heap_options "$trial") -Xmx512m -XX:ErrorFile="$TRIAL/crash" -Dlogback.configurationFile="$(conf_file $log)" -cp "$(lib_of "$trial")/*" "$@" \
         >>"$TRIAL/out" 2>&1 </dev/null &
     printf '%s\n' $! >"$(pid_file "$trial-trial")"
@@ -77,19 +70,14 @@ run_trial() { begin_trial "$@" && await_trial $!; }
 
 # is_usable ROLE FILE: whether Java accepts an archive. It does not if the file is damaged, or if the jars were moved or copied.
 is_usable() {
-    if has_aot; then required=-XX:AOTMode=on; else required=-Xshare:on; fi
-    [ -s "$2" ] && run_trial "$1" "$required" "$(archive_option "$2")" -XX:+VerifySharedSpaces -version
+    [ -s "$2" ] && run_trial "$1" -XX:AOTMode=on "$(archive_option "$2")" -XX:+VerifySharedSpaces -version
 }
 
 # begin_recording ROLE CLASS ARGUMENT...: starts a trial. When it ends, its JVM writes the loaded classes to a file
 begin_recording() {
     recorded=$1
     shift
-    if has_aot; then
-        begin_trial "$recorded" -XX:AOTMode=record -XX:AOTConfiguration="$TRIAL/$recorded.recording" "$@"
-    else
-        begin_trial "$recorded" -XX:ArchiveClassesAtExit="$TRIAL/$recorded.archive" "$@"
-    fi
+    begin_trial "$recorded" -XX:AOTMode=record -XX:AOTConfiguration="$TRIAL/$recorded.recording" "$@"
 }
 
 # record_gateway [NAME-SERVER]
@@ -114,10 +102,10 @@ record_with_embedded() {
 install_archive() {
     new=$TRIAL/$1.archive
     # Java can do this in a child of the recording, but the command "stop" would not find that process.
-    ! has_aot || run_trial "$1" -XX:AOTMode=create -XX:AOTConfiguration="$TRIAL/$1.recording" -XX:AOTCache="$new" || return
+    run_trial "$1" -XX:AOTMode=create -XX:AOTConfiguration="$TRIAL/$1.recording" -XX:AOTCache="$new" || return
     is_usable "$1" "$new" || return
     archive=$(archive_of "$1")
-    rm -f "${archive%.*.*}".*.jsa "${archive%.*.*}".*.aot
+    rm -f "${archive%.*.*}".*.aot "${archive%.*.*}".*.jsa # an earlier release may have left the second kind
     mv "$new" "$archive"
 }
 

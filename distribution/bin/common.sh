@@ -57,21 +57,20 @@ use_utf8
 find_java() {
     if [ -n "${JAVA_HOME:-}" ]; then
         JAVA=$JAVA_HOME/bin/java
-        [ -x "$JAVA" ] || die "JAVA_HOME: $JAVA_HOME has no bin/java (expected: a JDK or JRE, 17 or later)"
+        [ -x "$JAVA" ] || die "JAVA_HOME: $JAVA_HOME has no bin/java (expected: a JDK or JRE, 25 or later)"
     else
-        JAVA=$(command -v java) || die "no java in PATH and no JAVA_HOME (expected: Java 17 or later)"
+        JAVA=$(command -v java) || die "no java in PATH and no JAVA_HOME (expected: Java 25 or later)"
     fi
     # The file "release" is faster than another process, but not every Java has it.
     release=$(readlink -f "$JAVA" 2>/dev/null)
     JAVA_TEXT=$(grep -e '^JAVA_' -e '^IMPLEMENTOR' "${release%/bin/java}/release" 2>/dev/null) || JAVA_TEXT=$("$JAVA" -version 2>&1)
     version=$(printf '%s\n' "$JAVA_TEXT" | sed -n -e 's/^JAVA_VERSION="\(.*\)"/\1/p' -e 's/.* version "\([^"]*\)".*/\1/p' | sed -n 1p)
-    JAVA_MAJOR=${version%%[!0-9]*}
-    [ "${JAVA_MAJOR:-0}" -ge 17 ] || die "$JAVA is Java ${version:-of an unknown version} (expected: 17 or later)"
+    major=${version%%[!0-9]*}
+    [ "${major:-0}" -ge 25 ] || die "$JAVA is Java ${version:-of an unknown version} (expected: 25 or later)"
 }
 
-newer_java_options() {
-    [ "$JAVA_MAJOR" -lt 24 ] || printf '%s' "--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
-}
+# Netty and RocksDB load native code, and RocketMQ uses sun.misc.Unsafe. Java would warn of both.
+ACCESS_OPTIONS='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
 
 # The JVM options of the user for a role, with those that Java itself reads from the environment.
 user_options() {
@@ -103,12 +102,9 @@ common_options() {
             # What survives two collections belongs to a session. Copying it 15 times would only lengthen the pauses, in which no message moves.
             # Their length follows the number of active sessions, so a low MaxGCPauseMillis would only make them frequent.
             printf '%s' "-XX:+UseG1GC -XX:MaxTenuringThreshold=1 "
-            # Each message changes its sessions. Before Java 20, G1 would scan them again after each one, not once in a pause.
-            # And it would find them by walking through large copy buffers, which takes most of the pause.
-            [ "$JAVA_MAJOR" -ge 20 ] || printf '%s' "-XX:G1ConcRefinementGreenZone=128 -XX:-ResizePLAB "
             ;;
     esac
-    printf '%s' "-XX:+ExitOnOutOfMemoryError -Dfile.encoding=UTF-8 -Dio.netty.allocator.type=pooled -Dfastjson2.parser.safeMode=true"
+    printf '%s' "-XX:+ExitOnOutOfMemoryError -Dio.netty.allocator.type=pooled -Dfastjson2.parser.safeMode=true"
     # For a faster start: Netty would load the flight recorder, and calendars a second set of locales.
     printf '%s' " -Dio.netty.jfr.enabled=false -Djava.locale.providers=CLDR"
     # Otherwise a client with TLS 1.2 could make the gateway repeat handshakes without end.
@@ -137,9 +133,9 @@ run_java() {
     classpath=$1
     shift
     find_java
-    # newer_java_options prints several words.
-    # shellcheck disable=SC2046
-    exec "$JAVA" $(newer_java_options) -XX:TieredStopAtLevel=1 -Xmx128m -Dfile.encoding=UTF-8 -cp "$classpath" "$@"
+    # ACCESS_OPTIONS has several words.
+    # shellcheck disable=SC2086
+    exec "$JAVA" $ACCESS_OPTIONS -XX:TieredStopAtLevel=1 -Xmx128m -cp "$classpath" "$@"
 }
 
 # run_tool CLASS [ARGUMENT...]: runs a command of the launcher that prints its own output, in place of this shell
@@ -260,7 +256,7 @@ launch() {
 
 # launch_part ROLE CLASSPATH JVM-OPTIONS CLASS LEVEL: launches a gateway, a front or a metadata member, with this log level for the terminal
 launch_part() {
-    launch "$1" "$2" "$(newer_java_options) $(common_options "$1") -Dmqtt.log.console=$5 $3" \
+    launch "$1" "$2" "$ACCESS_OPTIONS $(common_options "$1") -Dmqtt.log.console=$5 $3" \
         -Dlogback.configurationFile="$(conf_file logback.xml)" \
         "org.apache.rocketmq.mqtt.launcher.$4" \
         --conf "$CONF" \

@@ -23,7 +23,7 @@ Set frontGateways and frontSecret in conf/service.conf; gateways need frontLinkP
 environment:
   MQTT_HOME             folder of conf/, logs/ and run/ (default: the installation folder);
                         each front needs its own, and may share it with a gateway
-  JAVA_HOME             Java 17 or later (default: java in PATH)
+  JAVA_HOME             Java 25 or later (default: java in PATH)
   MQTT_FRONT_JAVA_OPTS  JVM options of the front (default: -Xms64m -Xmx512m)
   MQTT_START_TIMEOUT    seconds until a start fails (default: 60)
   MQTT_STOP_TIMEOUT     seconds until a stop kills the process (default: 60)

@@ -34,7 +34,7 @@ member: start it with mqtt.sh, and use this script only for members, backup and 
 environment:
   MQTT_HOME             folder of conf/, logs/, data/ and run/ (default: the installation folder);
                         each member needs its own
-  JAVA_HOME             Java 17 or later (default: java in PATH)
+  JAVA_HOME             Java 25 or later (default: java in PATH)
   MQTT_META_JAVA_OPTS   JVM options of the member (default: -Xms128m -Xmx512m)
   MQTT_START_TIMEOUT    seconds until a start fails (default: 60)
   MQTT_STOP_TIMEOUT     seconds until a stop kills the process (default: 60)

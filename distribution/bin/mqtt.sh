@@ -27,8 +27,8 @@ usage: mqtt.sh check
   status        shows the state of the gateway and its cluster; exit code 0 if the gateway runs, 3 otherwise
   ready         exit code 0 if clients can use the gateway, 1 if not, 3 if it does not run; a node is ready only
                 after its member has got its vote
-  archive       writes an archive of the loaded classes, with which the gateway starts faster (Java 25 and later: an AOT
-                cache); for container images, since the first start does the same in the background
+  archive       writes an archive of the loaded classes, with which the gateway starts faster (an AOT cache); for
+                container images, since the first start does the same in the background
   passwd        adds a user for auth=file, or changes a password; a running gateway reads the change within seconds
     -f FILE       file of users (default: conf/users)
     -d            deletes the user
@@ -41,7 +41,7 @@ usage: mqtt.sh check
 environment:
   MQTT_HOME             folder of conf/, logs/, data/ and run/ (default: the installation folder);
                         each gateway needs its own
-  JAVA_HOME             Java 17 or later (default: java in PATH)
+  JAVA_HOME             Java 25 or later (default: java in PATH)
   MQTT_JAVA_OPTS        JVM options of the gateway (default: -Xms256m -Xmx1g)
   MQTT_START_TIMEOUT    seconds until a start fails (default: 60)
   MQTT_STOP_TIMEOUT     seconds until a stop kills the process (default: 60); set at the start too, it gives fronts more time to move clients
@@ -103,7 +103,7 @@ start_embedded() {
     if ! running embedded; then
         [ -d "$INSTALL/lib-embedded" ] || die "--embedded: $INSTALL/lib-embedded is missing (expected: the full distribution)"
         launch embedded "$INSTALL/lib-embedded/*" \
-            "$(newer_java_options) $(common_options embedded) ${MQTT_EMBEDDED_JAVA_OPTS:--Xms512m -Xmx512m}" \
+            "$ACCESS_OPTIONS $(common_options embedded) ${MQTT_EMBEDDED_JAVA_OPTS:--Xms512m -Xmx512m}" \
             -Dlogback.configurationFile="$(conf_file logback-embedded.xml)" \
             org.apache.rocketmq.mqtt.embedded.EmbeddedRocketMqMain \
             --data "$EMBEDDED_DATA" \

@@ -4,7 +4,7 @@
 #
 #     docker build -f container/Dockerfile -t rocketmq-mqtt:2.2.0 .
 
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 LABEL org.opencontainers.image.title=rocketmq-mqtt org.opencontainers.image.version=2.2.0 org.opencontainers.image.licenses=Apache-2.0
 
 COPY bin/ /opt/rocketmq-mqtt/bin/

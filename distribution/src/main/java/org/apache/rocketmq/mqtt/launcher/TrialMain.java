@@ -20,8 +20,8 @@ import org.apache.rocketmq.mqtt.launcher.warmup.WarmUp;
  */
 final class TrialMain {
 
-    /** From Java 25 on, the archive also has the profiles of the methods that ran often. */
-    private static final int EXCHANGES = Runtime.version().feature() >= 25 ? 75 : 1;
+    /** The archive also has the profiles of the methods that ran often. */
+    private static final int EXCHANGES = 75;
 
     private static final int ROUNDS = 32;
 

@@ -131,7 +131,7 @@ final class ScriptTest {
         Files.writeString(java, """
                 #!/bin/sh
                 case "$*" in
-                    -version) echo 'openjdk version "17.0.1"' >&2 ;;
+                    -version) echo 'openjdk version "25.0.1"' >&2 ;;
                     *role=embedded*) exec tail -f /dev/null ;;
                     *) echo 'cannot start: a mistake'; exit 2 ;;
                 esac
@@ -167,7 +167,7 @@ final class ScriptTest {
         Path java = Files.createDirectories(folder.resolve("java/bin")).resolve("java");
         Files.writeString(java, """
                 #!/bin/sh
-                [ "$1" != -version ] || { echo 'openjdk version "17.0.1"' >&2; exit; }
+                [ "$1" != -version ] || { echo 'openjdk version "25.0.1"' >&2; exit; }
                 echo starting: the first thing
                 echo starting: name servers a:1
                 while :; do sleep 0.1; done
@@ -184,7 +184,7 @@ final class ScriptTest {
         assertThat(home.resolve("run")).isEmptyDirectory();
     }
 
-    /** A script replaces Java 25. It writes a cache, crashes with it, and prints its options without it. */
+    /** A script replaces Java. It writes a cache, crashes with it, and prints its options without it. */
     @Test
     void startIsRepeatedWithoutACacheWithWhichJavaCrashes() throws Exception {
         Path java = Files.createDirectories(folder.resolve("java/bin")).resolve("java");

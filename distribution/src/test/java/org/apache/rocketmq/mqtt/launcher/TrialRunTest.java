@@ -25,7 +25,7 @@ final class TrialRunTest {
     private static final String WRITER = """
             INSTALL=$1 SCRIPT=test MQTT_HOME=.
             . "$INSTALL/bin/common.sh"
-            JAVA=./java JAVA_MAJOR=17 MAIN=gateway EMBEDDED=$2 OWNER=$$
+            JAVA=./java MAIN=gateway EMBEDDED=$2 OWNER=$$
             mkdir run
             echo $$ >run/gateway.pid
             write_archives

@@ -152,9 +152,7 @@ public final class EmbeddedProcess implements AutoCloseable {
                 System.getProperty("java.class.path")));
         command.addAll(1, jvmOptions);
         command.addAll(1, SHORT_LIVED);
-        if (Runtime.version().feature() >= 24) {
-            command.addAll(1, List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
-        }
+        command.addAll(1, List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         command.add(EmbeddedRocketMqMain.class.getName());
         command.addAll(arguments);
         command.addAll(List.of("--ready-file", ready.toString()));

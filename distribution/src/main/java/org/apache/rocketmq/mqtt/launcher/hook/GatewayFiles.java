@@ -19,7 +19,7 @@ final class GatewayFiles {
     /** By this name, {@code HostProcess} knows that it runs inside a broker. */
     private static final String LOADER = "rocketmq-mqtt";
 
-    private static final int OLDEST_JAVA = 17;
+    private static final int OLDEST_JAVA = 25;
 
     /** Has {@code lib/}. */
     final Path installation;

@@ -48,10 +48,10 @@ final class GatewayFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1.8, 8", "11, 11"})
+    @CsvSource({"1.8, 8", "21, 21"})
     void namesAnOldJava(String version, String shown) {
         assertThatThrownBy(() -> GatewayFiles.requireJava(version))
-                .hasMessage("the broker runs on Java " + shown + " (expected: 17 or later)");
+                .hasMessage("the broker runs on Java " + shown + " (expected: 25 or later)");
     }
 
     private Path create(String name) throws IOException {

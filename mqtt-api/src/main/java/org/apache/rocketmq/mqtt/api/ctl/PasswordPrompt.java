@@ -14,18 +14,11 @@ final class PasswordPrompt {
     private final @Nullable Console terminal = terminal();
     private final BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 
-    /** Java 22 to 24 also have a console without a terminal. Java 17 lacks the method that tells. */
-    @SuppressWarnings("SystemConsoleNull")
+    /** Null if the input or the output is redirected. */
+    @SuppressWarnings("SystemConsoleNull") // Java 25 has no console then, unless a property chooses another kind
     static @Nullable Console terminal() {
         Console console = System.console();
-        try {
-            return console != null
-                            && (Boolean) Console.class.getMethod("isTerminal").invoke(console)
-                    ? console
-                    : null;
-        } catch (ReflectiveOperationException e) {
-            return console;
-        }
+        return console != null && console.isTerminal() ? console : null;
     }
 
     String read(String what) throws IOException {

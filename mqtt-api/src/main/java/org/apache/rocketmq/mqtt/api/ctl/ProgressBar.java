@@ -13,9 +13,7 @@ final class ProgressBar implements AutoCloseable {
     private final PrintStream messages;
     private final long total;
     private final long beganAt = System.nanoTime();
-
-    @SuppressWarnings("SystemConsoleNull") // Java 17 has no other way to tell
-    private final boolean isTerminal = System.console() != null;
+    private final boolean isTerminal = PasswordPrompt.terminal() != null;
 
     private long done;
     private int shownSteps = -1;

@@ -18,15 +18,12 @@ public final class Jvm {
 
     /** The beginning of the command of a server that uses Netty or RocksDB. The caller adds the rest. */
     public static List<String> server(String... options) {
-        List<String> command = new ArrayList<>(List.of(JAVA));
-        if (Runtime.version().feature() >= 24) {
-            command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
-        }
+        List<String> command = new ArrayList<>(List.of(JAVA, "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         command.addAll(List.of(options));
         return command;
     }
 
-    /** The options that RocketMQ 4.9 and the controller need with Java 17 and later. */
+    /** The options that RocketMQ 4.9 and the controller need. */
     public static List<String> opensForRocketMq() {
         return List.of("java.lang", "java.nio", "sun.nio.ch", "jdk.internal.ref").stream()
                 .map(internal -> "--add-opens=java.base/" + internal + "=ALL-UNNAMED")
