@@ -33,7 +33,7 @@
   </modules>
 
   <properties>
-    <opentelemetry.version>1.44.1</opentelemetry.version>
+    <opentelemetry.version>1.47.0</opentelemetry.version>
     <grpc.version>1.53.0</grpc.version>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -48,43 +48,43 @@
     <os.test.flags/>
 
     <!-- Prove every bump by a real resolve, classifiers included: a listed version is not always one that can be fetched. -->
-    <netty.version>4.2.21.Final</netty.version>
-    <rocketmq.version>5.5.0</rocketmq.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <rocketmq.version>5.5.1</rocketmq.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
     <picocli.version>4.7.7</picocli.version>
     <gson.version>2.15.0</gson.version>
-    <error-prone-annotations.version>2.52.0</error-prone-annotations.version><!-- what guava asks for -->
+    <error-prone-annotations.version>2.54.0</error-prone-annotations.version><!-- what guava asks for -->
     <guava.version>33.8.0-jre</guava.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
-    <oauth2-oidc-sdk.version>11.39</oauth2-oidc-sdk.version>
+    <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
+    <oauth2-oidc-sdk.version>11.39.1</oauth2-oidc-sdk.version>
     <password4j.version>1.8.4</password4j.version>
     <commons-lang3.version>3.22.0</commons-lang3.version>
-    <fastjson2.version>2.0.64</fastjson2.version>
+    <fastjson2.version>2.0.67</fastjson2.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <zstd-jni.version>1.5.7-17</zstd-jni.version><!-- RocketMQ asks for one that reads beyond its bounds: CVE-2026-87795 and others -->
-    <lz4-java.version>1.11.4</lz4-java.version><!-- RocketMQ asks for one with CVE-2026-59949 -->
+    <zstd-jni.version>1.6.0-3</zstd-jni.version><!-- RocketMQ asks for one that reads beyond its bounds: CVE-2026-87795 and others -->
+    <lz4-java.version>1.17.1</lz4-java.version><!-- RocketMQ asks for one with CVE-2026-59949 -->
     <rocksdbjni.version>10.10.1.1</rocksdbjni.version>
     <rocksdb.classifier>linux64</rocksdb.classifier><!-- has x86-64 and ARM64, as the one for macOS has -->
     <ratis.version>3.3.0</ratis.version>
-    <spring.version>7.0.10</spring.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <prometheus.version>1.7.0</prometheus.version>
+    <spring.version>7.1.1</spring.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <kwik.version>0.10.8</kwik.version>
     <jmh.version>1.37</jmh.version>
-    <hivemq-mqtt-client.version>1.4.0</hivemq-mqtt-client.version>
+    <hivemq-mqtt-client.version>1.4.2</hivemq-mqtt-client.version>
     <paho.version>1.2.5</paho.version>
-    <amqp-client.version>5.38.0</amqp-client.version>
-    <spring-integration.version>7.0.7</spring-integration.version><!-- asks for spring.version -->
-    <tahu.version>1.0.19</tahu.version>
+    <amqp-client.version>5.39.0</amqp-client.version>
+    <spring-integration.version>7.2.1</spring-integration.version><!-- asks for spring.version -->
+    <tahu.version>1.0.21</tahu.version>
     <junit.version>6.1.3</junit.version>
     <jazzer.version>0.30.0</jazzer.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <mockito.version>5.24.0</mockito.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <mockito.version>5.25.0</mockito.version>
 
     <palantir.version>2.103.0</palantir.version>
     <checkstyle.version>14.6.0</checkstyle.version>
@@ -207,7 +207,7 @@
           <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-auth</artifactId></exclusion>
           <exclusion><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-logback-classic</artifactId></exclusion>
           <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-proto</artifactId></exclusion>
-          <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-rocksdb</artifactId></exclusion>
+          <exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion>
           <exclusion><groupId>org.apache.tomcat</groupId><artifactId>annotations-api</artifactId></exclusion>
           <exclusion><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></exclusion>
           <exclusion><groupId>org.reflections</groupId><artifactId>reflections</artifactId></exclusion>
@@ -232,7 +232,7 @@
           <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-auth</artifactId></exclusion>
           <exclusion><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-logback-classic</artifactId></exclusion>
           <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-proto</artifactId></exclusion>
-          <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-rocksdb</artifactId></exclusion>
+          <exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion>
           <exclusion><groupId>org.apache.tomcat</groupId><artifactId>annotations-api</artifactId></exclusion>
           <exclusion><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></exclusion>
           <exclusion><groupId>org.reflections</groupId><artifactId>reflections</artifactId></exclusion>
@@ -292,7 +292,7 @@
           <exclusion><groupId>com.alibaba</groupId><artifactId>fastjson</artifactId></exclusion>
           <exclusion><groupId>com.alipay.sofa</groupId><artifactId>*</artifactId></exclusion>
           <exclusion><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-logback-classic</artifactId></exclusion>
-          <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-rocksdb</artifactId></exclusion>
+          <exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion>
           <exclusion><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-shaded-slf4j-api-bridge</artifactId></exclusion>
           <exclusion><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></exclusion>
         </exclusions>
@@ -305,13 +305,13 @@
           <exclusion><groupId>com.alibaba</groupId><artifactId>fastjson</artifactId></exclusion>
           <exclusion><groupId>com.alipay.sofa</groupId><artifactId>*</artifactId></exclusion>
           <exclusion><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-logback-classic</artifactId></exclusion>
-          <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-rocksdb</artifactId></exclusion>
+          <exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion>
           <exclusion><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-shaded-slf4j-api-bridge</artifactId></exclusion>
           <exclusion><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></exclusion>
         </exclusions>
       </dependency>
       <dependency>
-        <!-- RocketMQ's own build of RocksDB is excluded everywhere: its classes have the same names as these. -->
+        <!-- The older RocksDB of RocketMQ is excluded everywhere: its classes have the same names as these. -->
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdbjni.version}</version>
@@ -562,7 +562,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-assembly-plugin</artifactId>
@@ -633,7 +633,7 @@
           <!-- Under which licences the shipped libraries are; early, because a test of the distribution reads it. -->
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
-          <version>2.7.0</version>
+          <version>2.11.1</version>
           <executions>
             <execution>
               <id>licences</id>
@@ -670,7 +670,7 @@
         <plugin>
           <!-- Integration tests run here too. -->
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${tests.at.once}</forkCount>
@@ -692,7 +692,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <palantirJavaFormat>
@@ -752,7 +752,7 @@
 
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
           <executions>
             <execution>
               <id>house-rules</id>

@@ -187,7 +187,7 @@
         <dependency>
           <groupId>org.springframework.amqp</groupId>
           <artifactId>spring-rabbit</artifactId>
-          <version>4.0.6</version><!-- asks for spring.version -->
+          <version>4.2.1</version><!-- asks for spring.version -->
           <scope>test</scope>
         </dependency>
         <dependency>
@@ -348,7 +348,7 @@
             <!-- Sets build.name, for the names of the archives and their folder. -->
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>properties-maven-plugin</artifactId>
-            <version>1.2.1</version>
+            <version>1.5.0</version>
             <executions>
               <execution>
                 <id>version</id>
@@ -453,7 +453,7 @@
             <!-- The Debian package. It comes after the assembly, whose folder it reads. -->
             <groupId>org.vafer</groupId>
             <artifactId>jdeb</artifactId>
-            <version>1.14</version>
+            <version>1.15</version>
             <executions>
               <execution>
                 <id>debian</id>

@@ -13,7 +13,7 @@ have finished. To repeat a part, delete its folder. RocketMQ opens its port for 
 
   --parts LIST       some of storm,service,fleet,clients,amqp,front,heap,kill
   --rounds N         turns of each server with each work (3)
-  --rocketmq BROKER  the version (5.5.0) or lib/ of a release, for the comparisons; front and kill use that of the distribution
+  --rocketmq BROKER  the version (5.5.1) or lib/ of a release, for the comparisons; front and kill use that of the distribution
   --trial            tiny sizes, to see that all parts run; the figures mean nothing
 
 environment: JAVA_HOME
@@ -32,7 +32,7 @@ OUT=$1
 shift
 
 ALL=storm,service,fleet,clients,amqp,front,heap,kill
-PARTS=$ALL ROUNDS=3 BROKER=5.5.0 TRIAL=''
+PARTS=$ALL ROUNDS=3 BROKER=5.5.1 TRIAL=''
 while [ $# -gt 0 ]; do
     case $1 in
         --trial) TRIAL=yes; shift; continue ;;

@@ -16,7 +16,7 @@ RocketMQ opens some ports on all addresses of the host; docs/internals/measuring
   --short                five rounds in about ten minutes, without the RocketMQ SDK and Moquette
   --only WORK,...        for example commands-stored, or the groups fleet, service and suite
   --scale PERCENT        of the clients and rates of these groups
-  --rocketmq BROKER,...  the version (5.5.0) or lib/ of a release, which runs with its default settings;
+  --rocketmq BROKER,...  the version (5.5.1) or lib/ of a release, which runs with its default settings;
                          or embedded, the tuned broker of the distribution
   --baseline FOLDER      also measure this distribution of the gateway, for example an earlier release
   --distribution FOLDER  measure this distribution, and do not build one
@@ -35,7 +35,7 @@ RESULTS=$1
 shift
 
 # The load program checks the options. Here they only decide what to build and to fetch.
-BUILD=yes CHOSEN=all ALL=hivemq,moquette BROKERS=5.5.0 previous=''
+BUILD=yes CHOSEN=all ALL=hivemq,moquette BROKERS=5.5.1 previous=''
 for argument in "$@"; do
     case $argument in
         --short) ALL=hivemq ;;

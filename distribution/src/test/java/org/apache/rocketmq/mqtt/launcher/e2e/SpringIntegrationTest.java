@@ -35,6 +35,7 @@ import org.springframework.messaging.support.GenericMessage;
 /** The MQTT adapters of Spring Integration with their default settings. */
 @Tag("slow")
 @ExtendWith(GatewayExtension.class)
+@SuppressWarnings({"deprecation", "removal"}) // existing applications use these adapters
 final class SpringIntegrationTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

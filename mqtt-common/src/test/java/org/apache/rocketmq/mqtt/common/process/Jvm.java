@@ -18,7 +18,8 @@ public final class Jvm {
 
     /** The beginning of the command of a server that uses Netty or RocksDB. The caller adds the rest. */
     public static List<String> server(String... options) {
-        List<String> command = new ArrayList<>(List.of(JAVA, "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
+        List<String> command = new ArrayList<>(
+                List.of(JAVA, "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         command.addAll(List.of(options));
         return command;
     }
