@@ -90,6 +90,7 @@ public final class Bench {
         return scenarios;
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     static int execute(String... args) {
         if (args.length == 0 || args[0].equals("--help")) {
             System.out.println("Bench SCENARIO [--name value ...], SCENARIO --help");

@@ -85,6 +85,7 @@ final class Settings {
     final NettyServerConfig nameServerServer = new NettyServerConfig();
     final NettyClientConfig nameServerClient = new NettyClientConfig();
 
+    @SuppressWarnings("deprecation") // a broker can still use DLedger
     Settings(EmbeddedOptions options) {
         dataFolder = options.dataFolder().toAbsolutePath().normalize();
         joinsNameServer = options.properties().containsKey("namesrvAddr");

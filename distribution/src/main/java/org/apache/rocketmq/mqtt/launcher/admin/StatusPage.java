@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.admin;
 
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -136,6 +137,6 @@ public record StatusPage(
             }
             lines.add(line.toString().stripTrailing());
         }
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 }

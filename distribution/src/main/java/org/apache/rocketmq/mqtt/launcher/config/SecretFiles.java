@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -106,7 +107,7 @@ final class SecretFiles {
                     }
                 }
             }
-            return given;
+            return Collections.unmodifiableSet(given);
         } catch (IOException | UnsupportedOperationException e) {
             return Set.of(); // another check reports a missing file; some file systems have no permissions
         }

@@ -70,14 +70,16 @@ final class GeneratedConfigurationTest {
 
     private static final String COLUMNS = "| Key | Default | Values | Description |\n|---|---|---|---|\n";
 
-    private static final String HEADER = """
+    private static String header(String description) {
+        return """
             # SPDX-License-Identifier: Apache-2.0
             #
             # %s
             #
             # A key after # is shown with its default. To change a value, remove the #, and start the gateway again.
             # Environment variables override this file: MQTT_MAX_CONN overrides maxConn. More: docs/reference/configuration.md
-            """;
+            """.formatted(description);
+    }
 
     @Test
     void pageDescribesEachKey() throws IOException {
@@ -87,7 +89,7 @@ final class GeneratedConfigurationTest {
     @ParameterizedTest
     @EnumSource(ConfigFile.class)
     void sampleFileShowsEachDefault(ConfigFile file) throws IOException {
-        StringBuilder text = new StringBuilder(HEADER.formatted(file.description()));
+        StringBuilder text = new StringBuilder(header(file.description()));
         text.append("\n# ======== " + COMMON_TITLE + " ========\n");
         commonIn(file).forEach(key -> text.append('\n').append(sample(key)));
         text.append("\n# ======== All other keys ========\n");

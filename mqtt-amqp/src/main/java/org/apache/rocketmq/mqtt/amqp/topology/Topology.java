@@ -246,7 +246,7 @@ public final class Topology {
         Map<String, Long> change = new HashMap<>(remove(link::isSameAs));
         change.putAll(Map.of(bookmarkOf(link), NEW_LINK, PENDING, FOR_ALL));
         with(change).checkLinks();
-        return change;
+        return Collections.unmodifiableMap(change);
     }
 
     private void checkLinks() {

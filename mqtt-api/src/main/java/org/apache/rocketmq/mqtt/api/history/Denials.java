@@ -89,7 +89,7 @@ public final class Denials {
                     last.put(kind, each);
                 });
         return last.entrySet().stream()
-                .sorted(Comparator.comparing(each -> -counts.getOrDefault(each.getKey(), 0L)))
+                .sorted(Comparator.comparingLong(each -> -counts.getOrDefault(each.getKey(), 0L)))
                 .limit(most)
                 .map(each -> denial(each.getValue(), counts.getOrDefault(each.getKey(), 0L)))
                 .toList();

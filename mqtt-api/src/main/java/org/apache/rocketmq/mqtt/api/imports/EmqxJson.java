@@ -111,7 +111,7 @@ final class EmqxJson {
         // EMQX 4 asks the newest rule of a client first
         Comparator<RuleOf4> oldestFirst =
                 Comparator.comparingLong(RuleOf4::createdAt).thenComparing(rule -> rule.text("topic"));
-        rules.sort(Comparator.comparing((RuleOf4 rule) -> ORDER_OF_RULES.indexOf(rule.text("type")))
+        rules.sort(Comparator.comparingInt((RuleOf4 rule) -> ORDER_OF_RULES.indexOf(rule.text("type")))
                 .thenComparing(oldestFirst.reversed()));
         rules.forEach(rule -> contents.rule(rule.place, !rule.text("access").equals("allow"), rule::translate));
     }

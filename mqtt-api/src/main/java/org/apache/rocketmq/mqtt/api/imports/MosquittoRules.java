@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.api.imports;
 
 import java.io.IOException;
 import java.io.LineNumberReader;
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -51,7 +52,7 @@ final class MosquittoRules {
             if (access.endsWith("write") && written != null) {
                 lines.add("allow publish" + who + RuleText.condition("topic", written));
             }
-            return lines;
+            return Collections.unmodifiableList(lines);
         }
     }
 

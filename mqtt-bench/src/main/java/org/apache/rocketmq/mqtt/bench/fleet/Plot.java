@@ -92,6 +92,7 @@ final class Plot {
         return top + HEIGHT - Math.round(HEIGHT * Math.max(0, Math.min(TICKS, ticks)) / TICKS);
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation would be a further library
     private void add(String format, Object... values) {
         out.append(String.format(Locale.ROOT, format, values)).append('\n');
     }

@@ -114,9 +114,9 @@ record DeviceVisits(
             Integer flow = stamp.flow();
             if (qos != 1) {
                 violated("message with QoS " + qos);
-            } else if (awaited.remove(flow)) {
+            } else if (awaited.remove(/* element */ flow)) {
                 leaveIfComplete();
-            } else if (!mayRepeat.remove(flow)) {
+            } else if (!mayRepeat.remove(/* element */ flow)) {
                 violated("message repeated");
             }
         }

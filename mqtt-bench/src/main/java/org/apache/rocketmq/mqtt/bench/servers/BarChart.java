@@ -79,6 +79,7 @@ final class BarChart {
         add("<text x='%d' y='%d' %s>%s</text>", x, baseline, attributes, text);
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation would be a further library
     private void add(String format, Object... values) {
         out.append(String.format(Locale.ROOT, format, values)).append('\n');
     }

@@ -114,6 +114,7 @@ final class Chart {
         add("<text x='%d' y='%d' text-anchor='%s'>%s</text>", x, y, anchor, text);
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation would be a further library
     private void add(String format, Object... values) {
         out.append(String.format(Locale.ROOT, format, values)).append('\n');
     }

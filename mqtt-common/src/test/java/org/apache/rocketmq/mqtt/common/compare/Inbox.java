@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.common.compare;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -198,7 +199,7 @@ final class Inbox {
             sequences.add(message.action().topic() + " " + qos);
             sequences.add(message.publisher() + " " + message.action().qos() + " " + qos);
         }
-        return sequences;
+        return Collections.unmodifiableList(sequences);
     }
 
     /** Acknowledges a message even while others are withheld, so that it does not come again. */

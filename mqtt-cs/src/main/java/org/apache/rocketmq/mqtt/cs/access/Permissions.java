@@ -92,6 +92,7 @@ public final class Permissions {
         this(Host.system(), limits, authorizer, ReplyProofs.local(), clientEvents, meters);
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     public Permissions(
             Host host,
             ClientLimits limits,

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +92,7 @@ final class LoginRuleReader {
             List<String> lines = new ArrayList<>();
             topicsByAction.forEach((action, topics) -> lines.addAll(linesOfMember(action.toString(), topics, login)));
             lines.add("deny both"); // as in EMQX, this form is complete
-            return lines;
+            return Collections.unmodifiableList(lines);
         }
         return linesOfRule(rules);
     }

@@ -142,6 +142,7 @@ final class QueueWatch implements QueueListener, Offer.Taker {
     }
 
     /** @return whether that was the last subscription; the watch is closed then */
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     boolean remove(Subscriber subscription) {
         Subscriber last = mutable().remove(subscriptions.size() - 1);
         if (last != subscription) {

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.persist;
 
 import io.netty.util.concurrent.EventExecutor;
+import java.util.Collections;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,7 +110,7 @@ public final class CommitTimer implements Runnable {
                 waiting.remove();
             }
         }
-        return step;
+        return Collections.unmodifiableList(step);
     }
 
     /**

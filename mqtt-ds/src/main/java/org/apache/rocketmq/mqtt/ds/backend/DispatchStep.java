@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -62,7 +63,7 @@ record DispatchStep(List<Dispatch> messages, Form form) {
         }
         List<List<DispatchStep>> plan = new ArrayList<>();
         byHome.forEach((home, messages) -> plan.add(planAt(home, messages, broker, references)));
-        return plan;
+        return Collections.unmodifiableList(plan);
     }
 
     private static List<DispatchStep> planAt(

@@ -47,6 +47,7 @@ final class SlaveProgress {
         });
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     private CompletionStage<Void> refresh(Broker broker) {
         long mark = broker.mark();
         if (!broker.mayLoseBefore(mark) || !broker.answers() || broker.mayHaveOtherLog()) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.format;
 
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.common.message.MessageDecoder;
@@ -57,7 +58,7 @@ public final class InnerBatches {
         } else if (Namespaces.isHidden(batch)) {
             messages.forEach(Namespaces::hide);
         }
-        return messages;
+        return Collections.unmodifiableList(messages);
     }
 
     /** Takes the place of a message that cannot be decoded. It is not delivered. */

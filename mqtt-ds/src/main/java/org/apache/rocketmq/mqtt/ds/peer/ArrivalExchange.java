@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -221,7 +222,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
                 readers.add(node);
             }
         });
-        return readers;
+        return Collections.unmodifiableList(readers);
     }
 
     @Override

@@ -49,6 +49,7 @@ public final class RecentArrivals {
         this.nanos = nanos;
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     public void add(QueueName queue, Broker broker, long position) {
         Map<QueueName, Latest> seen = young;
         long now = nanos.getAsLong();

@@ -72,6 +72,7 @@ final class LoopWorkers<K, T> {
      * otherwise start the next item before that item.
      * See {@code LoopWorkersTest#anItemDoesNotOvertakeOneFromAnotherThread_MQTT_4_6_0_5}.
      */
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     void release(K key, Worker<T> idle) {
         workers.computeIfPresent(
                 key, (same, worker) -> worker == idle && worker.posted == worker.taken ? null : worker);

@@ -407,6 +407,7 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
         return refill != null && refill.isAwaited();
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     private void peersAnswered(CompletionStage<Void> known) {
         // A later step may have sent further notices meanwhile. The answer to the earlier notices must not end that
         // wait. (PublisherSequenceTest#theConfirmationOfAnEarlierMessageDoesNotEndTheWaitForALaterOne_MQTT_4_6_0_5)

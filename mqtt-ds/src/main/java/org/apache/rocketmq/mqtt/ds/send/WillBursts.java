@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import java.util.Collections;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -101,7 +102,7 @@ final class WillBursts {
         while (flight.size() < BURSTS_IN_FLIGHT && !backlog.waiting.isEmpty()) {
             flight.add(removeFirstThatFit(backlog.waiting));
         }
-        return flight;
+        return Collections.unmodifiableList(flight);
     }
 
     private static List<Publication> removeFirstThatFit(ArrayDeque<Publication> waiting) {

@@ -28,7 +28,6 @@ record CloudEvent(
 
     private static final int HASH_DIGITS = 16;
     private static final String RECEIPT_TYPE = "org.apache.rocketmq.mqtt.receipt.v1";
-    private static final String TYPE = "org.apache.rocketmq.mqtt.client.%s.v1";
 
     /**
      * @param stored body of a message in the events topic
@@ -46,7 +45,7 @@ record CloudEvent(
             event.addProperty("source", "/gateways/" + field(data, "gateway").getAsString());
             String type = field(data, "type").getAsString();
             boolean isReceipt = type.equals("receipt");
-            event.addProperty("type", isReceipt ? RECEIPT_TYPE : TYPE.formatted(type));
+            event.addProperty("type", isReceipt ? RECEIPT_TYPE : "org.apache.rocketmq.mqtt.client." + type + ".v1");
             event.addProperty(
                     "subject", field(data, isReceipt ? "message" : "client").getAsString());
             event.addProperty("time", field(data, "time").getAsString());

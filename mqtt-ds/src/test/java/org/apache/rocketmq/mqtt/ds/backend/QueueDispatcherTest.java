@@ -104,20 +104,23 @@ final class QueueDispatcherTest {
     /** An entry that begins with a subscribed message has no direct one: the other handler would not search for it. */
     @Test
     void directAndSubscribedMessagesHaveOneOrder() {
-        direct = new Checkpoint();
-        routes.addPeer(new ClientId("c"));
-        subscribe("t/a");
-        send("t/a", "t/a", "t/p2p/c", "t/a", "t/p2p/c", "t/a");
-
-        start();
-        dispatch();
+        dispatchDirectAndSubscribedMessages();
 
         assertThat(lightQueues.stored).containsExactly("[0, 1]", "[2, 3, 4, 5]");
     }
 
+    private void dispatchDirectAndSubscribedMessages() {
+        direct = new Checkpoint();
+        routes.addPeer(new ClientId("c"));
+        subscribe("t/a");
+        send("t/a", "t/a", "t/p2p/c", "t/a", "t/p2p/c", "t/a");
+        start();
+        dispatch();
+    }
+
     @Test
     void aHandlerThatGoesOnAloneFindsTheEntriesOfBoth() {
-        directAndSubscribedMessagesHaveOneOrder();
+        dispatchDirectAndSubscribedMessages();
         direct = null;
         checkpoint.next = broker.counted(0);
 

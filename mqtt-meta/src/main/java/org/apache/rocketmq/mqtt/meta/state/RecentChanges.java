@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -66,7 +67,7 @@ final class RecentChanges {
             }
             rows.add(change.row);
         }
-        return rows;
+        return Collections.unmodifiableList(rows);
     }
 
     private int indexOf(long revision) {

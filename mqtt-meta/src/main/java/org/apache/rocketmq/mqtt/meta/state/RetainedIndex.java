@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -56,7 +57,7 @@ record RetainedIndex(StateTransaction transaction) {
         if (!levels.contains("#")) {
             lists.add(list(BY_DEPTH, Integer.toString(levels.size())));
         }
-        return lists;
+        return Collections.unmodifiableList(lists);
     }
 
     private static byte[] list(int level, String text) {
@@ -81,7 +82,7 @@ record RetainedIndex(StateTransaction transaction) {
         for (int level = 1; level < Math.min(levels.length, LEVELS); level++) {
             keys.add(Keys.join(list(level, levels[level]), topic));
         }
-        return keys;
+        return Collections.unmodifiableList(keys);
     }
 
     private boolean isInUse() {

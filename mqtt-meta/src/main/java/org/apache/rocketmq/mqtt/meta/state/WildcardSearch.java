@@ -78,6 +78,7 @@ public final class WildcardSearch implements AutoCloseable {
         return answer;
     }
 
+    @SuppressWarnings("ReferenceEquality") // the constants of RetainedScan are markers
     private @Nullable Answer read(RetainedCandidates candidates, int maxMisses) {
         List<Message> found = new ArrayList<>();
         long bytes = 0;

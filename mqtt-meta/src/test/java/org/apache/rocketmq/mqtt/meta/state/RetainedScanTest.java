@@ -143,6 +143,7 @@ final class RetainedScanTest {
             return List.copyOf(byBytes.values());
         }
 
+        @SuppressWarnings("ReferenceEquality") // the constants of RetainedScan are markers
         List<String> scan(TopicFilter filter) {
             RetainedScan way = new RetainedScan(filter);
             List<String> found = new ArrayList<>();

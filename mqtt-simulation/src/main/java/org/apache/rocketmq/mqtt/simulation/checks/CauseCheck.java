@@ -103,7 +103,7 @@ record CauseCheck(History history, Excuses excuses, Verdict verdict) {
                 causes.add(each.message);
             }
         }
-        return causes;
+        return Collections.unmodifiableList(causes);
     }
 
     private void backlogFirst(Session session, Connection connection) {

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.simulation.faults;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -210,7 +211,7 @@ public final class FaultChoice {
                 oneOf(how, NetworkFault.How.DEAF),
                 lead.plus(lasts).plusMillis(random.nextInt(500, 3_000))));
         faults.add(new NetworkFault(begin, gateway, others, how, lasts));
-        return faults;
+        return Collections.unmodifiableList(faults);
     }
 
     /** Gateways notice a change of the brokers within three refreshes. */
@@ -229,7 +230,7 @@ public final class FaultChoice {
             steps.add(new ServerFault(
                     at.plusSeconds(1 + 4L * i), gateway(i), ServerFault.How.STOP, Duration.ofMillis(200)));
         }
-        return steps;
+        return Collections.unmodifiableList(steps);
     }
 
     /** A master that only the controller cannot reach is replaced while it still takes messages. */

@@ -105,6 +105,7 @@ public final class MemoryStorage implements Storage {
     @Override
     public void close() {}
 
+    @SuppressWarnings("ReferenceEquality") // DELETED is a marker
     private void write(String name, NavigableMap<byte[], byte[]> changes) {
         if (snapshots > 0) {
             tables = new HashMap<>(tables);
@@ -117,6 +118,7 @@ public final class MemoryStorage implements Storage {
         });
     }
 
+    @SuppressWarnings("ReferenceEquality") // DELETED is a marker
     private static long hash(String table, byte[] key, byte @Nullable [] row) {
         return row == null || row == DELETED
                 ? 0
@@ -128,6 +130,7 @@ public final class MemoryStorage implements Storage {
         private final Map<String, NavigableMap<byte[], byte[]>> changed = new HashMap<>();
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // DELETED is a marker
         public byte @Nullable [] get(String table, byte[] key) {
             byte[] row = changed.getOrDefault(table, EMPTY).get(key);
             if (row == null) {
@@ -175,6 +178,7 @@ public final class MemoryStorage implements Storage {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // DELETED is a marker
         public void seek(byte[] key) {
             moveTo(rows.ceilingEntry(key), changes.ceilingEntry(key));
             if (isValid() && value() == DELETED) {
@@ -183,6 +187,7 @@ public final class MemoryStorage implements Storage {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // DELETED is a marker
         public void next() {
             do {
                 moveTo(rows.higherEntry(key()), changes.higherEntry(key()));

@@ -58,7 +58,7 @@ class WorldTest {
                 .isEqualTo(IntStream.range(0, 1000)
                         .filter(i -> i < 300 || i >= 600)
                         .boxed()
-                        .sorted(Comparator.comparing(i -> times[i]))
+                        .sorted(Comparator.comparingInt(i -> times[i]))
                         .toList());
     }
 

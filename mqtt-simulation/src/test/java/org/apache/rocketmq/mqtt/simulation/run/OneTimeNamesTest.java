@@ -62,7 +62,7 @@ final class OneTimeNamesTest {
 
     private static final Profile SERVICE = Profile.of("service", Protocol.MQTT5, 0, 0);
 
-    private enum Queues {
+    enum Queues {
         IN_FILES,
         IN_BUCKETS,
         /** The broker remembers each name that a message or a request has had. */

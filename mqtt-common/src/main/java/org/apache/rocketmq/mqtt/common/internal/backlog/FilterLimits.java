@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.common.internal.backlog;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -158,7 +159,7 @@ public record FilterLimits(List<Rule> rules) {
                 }
                 deciding.add(rule);
                 if (FilterComparison.covers(rule.filter, topics)) {
-                    return deciding;
+                    return Collections.unmodifiableList(deciding);
                 }
             }
         }

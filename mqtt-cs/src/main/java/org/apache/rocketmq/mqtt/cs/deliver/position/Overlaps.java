@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver.position;
 
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,7 @@ public final class Overlaps<T> {
         if (index != null) {
             index.match(topic, other -> addOther(other.value(), own, others));
         }
-        return others;
+        return Collections.unmodifiableList(others);
     }
 
     private void addOther(String filter, TopicFilter own, List<T> others) {

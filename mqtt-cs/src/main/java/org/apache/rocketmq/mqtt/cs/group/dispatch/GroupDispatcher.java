@@ -436,6 +436,7 @@ public final class GroupDispatcher {
         hasPriorities = open.stream().anyMatch(state -> state.member.priority() != 0);
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     private @Nullable MemberState stateOf(GroupMember member) {
         for (MemberState state : members) {
             if (state.member == member) {
@@ -679,6 +680,7 @@ public final class GroupDispatcher {
     }
 
     /** Age of the oldest message that a member has not finished, in nanoseconds; 0 if there is none. */
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     public long oldestNanos() {
         long now = clock.getAsLong();
         return unfinished.values().stream()

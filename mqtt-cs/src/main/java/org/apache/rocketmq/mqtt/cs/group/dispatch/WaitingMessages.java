@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group.dispatch;
 
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -122,6 +123,6 @@ public final class WaitingMessages implements Iterable<PendingMessage> {
                 noteExpiry(each);
             }
         }
-        return expired;
+        return Collections.unmodifiableList(expired);
     }
 }

@@ -47,7 +47,7 @@ public record CommitLogBookmarks(String broker) {
     /** The bookmarks that must be unchanged for a write: the generation, and the master if it is known. */
     public Map<String, Long> expected(@Nullable CommitLogState stored) {
         if (stored == null || !stored.term().isKnown()) {
-            return Map.of(key(GENERATION), stored == null ? ABSENT : stored.generation());
+            return new TreeMap<>(Map.of(key(GENERATION), stored == null ? ABSENT : stored.generation()));
         }
         return new TreeMap<>(Map.of(
                 key(GENERATION),

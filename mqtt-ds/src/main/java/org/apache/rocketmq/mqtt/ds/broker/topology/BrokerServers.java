@@ -34,7 +34,7 @@ public record BrokerServers(
         List<Replica> listed = addresses.entrySet().stream()
                 .map(each -> new Replica(each.getKey(), each.getValue()))
                 .filter(server -> !server.isMaster())
-                .sorted(Comparator.comparing(Replica::id))
+                .sorted(Comparator.comparingLong(Replica::id))
                 .toList();
         boolean hasJustLeft = isMasterListed && !masterAnswers;
         return new BrokerServers(

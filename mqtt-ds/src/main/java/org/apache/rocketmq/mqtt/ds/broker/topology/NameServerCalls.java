@@ -40,7 +40,7 @@ public record NameServerCalls(AsyncRemotingClient client) {
                     .flatMap(cluster -> cluster.getValue().stream().flatMap(broker -> of(cluster.getKey(), broker)))
                     .sorted(Comparator.comparing(Server::cluster)
                             .thenComparing(Server::broker)
-                            .thenComparing(Server::id))
+                            .thenComparingLong(Server::id))
                     .toList();
         }
 
