@@ -159,7 +159,7 @@ final class AccessControl {
         }
 
         RuleAuthorizer rules = RuleAuthorizer.open(acl.file().orElse(null), acl.otherwise(), host::millis, meters);
-        Scheduler.RepeatingTask unused = scheduler.every(
+        Scheduler.RepeatingTask _ = scheduler.every(
                 WatchedFiles.CHECK_INTERVAL.toMillis(), rules::reloadIfChanged); // ends with the scheduler
         AccessCopy unusedCopy = AccessCopy.of(feed, AccessStore.RULES, rows -> rules.useRows(rows.values()));
         return rules;

@@ -66,7 +66,7 @@ public final class FrontMain implements Launch.Part {
                 : settings.name();
         front.introduce(name, Version.text());
         this.scheduler = host.newScheduler("mqtt-scheduler");
-        Scheduler.RepeatingTask unused = scheduler.every(CHECK_MILLIS, readiness::check);
+        Scheduler.RepeatingTask _ = scheduler.every(CHECK_MILLIS, readiness::check);
     }
 
     /** Returns when the front listens. @throws StartException with the reason and the exit code of the process */

@@ -198,7 +198,7 @@ class GatewayBeans {
     AccessFeed accessFeed(Metadata metadata, ThreadScheduler scheduler, Host host) {
         AccessFeed feed =
                 new AccessFeed(metadata.access(), host.newPool("mqtt-access", 1, Integer.MAX_VALUE), host::nanos);
-        Scheduler.RepeatingTask unused = scheduler.every(AccessFeed.CHECK_MILLIS, feed::check);
+        Scheduler.RepeatingTask _ = scheduler.every(AccessFeed.CHECK_MILLIS, feed::check);
         return feed;
     }
 
@@ -476,7 +476,7 @@ class GatewayBeans {
     Bans bans(Bookmarks bookmarks, ThreadScheduler scheduler, Host host) {
         Bans bans = new Bans(bookmarks, host::millis);
         CompletionStage<Void> unusedFirst = bans.reload();
-        Scheduler.RepeatingTask unused = scheduler.every(BAN_CHECK_MILLIS, () -> {
+        Scheduler.RepeatingTask _ = scheduler.every(BAN_CHECK_MILLIS, () -> {
             CompletionStage<Void> unusedNext = bans.reload();
         });
         return bans;
@@ -553,7 +553,7 @@ class GatewayBeans {
         }
         callers.put(localToken.secret(), new Caller("local", Role.ADMIN));
         Tokens tokens = new Tokens(settings.apiTokens(), callers, host, accessFeed);
-        Scheduler.RepeatingTask unused = scheduler.every(WatchedFiles.CHECK_INTERVAL.toMillis(), tokens::reload);
+        Scheduler.RepeatingTask _ = scheduler.every(WatchedFiles.CHECK_INTERVAL.toMillis(), tokens::reload);
         Path folder = durableState.nodeFolder().path();
         ClientLimits limits = settings.connect().clientLimits();
         Api api = new Api(
@@ -609,7 +609,7 @@ class GatewayBeans {
         api.fronts().follow(mqttServer.frontLinks());
         FrontReport report = new FrontReport(api.fronts(), prometheus);
         stage.knowsFronts(report::lines);
-        Scheduler.RepeatingTask unused = scheduler.every(FIGURES_MILLIS, report::update);
+        Scheduler.RepeatingTask _ = scheduler.every(FIGURES_MILLIS, report::update);
         return report;
     }
 

@@ -64,7 +64,7 @@ record GatewayPages(
     /** Event loops ask for it often, so they get the result of a regular check. */
     BooleanSupplier watchReadiness(Scheduler scheduler) {
         AtomicBoolean isReady = new AtomicBoolean();
-        Scheduler.RepeatingTask unused = scheduler.every(
+        Scheduler.RepeatingTask _ = scheduler.every(
                 READINESS_MILLIS, () -> isReady.set(shortReadiness().ready()));
         return isReady::get;
     }

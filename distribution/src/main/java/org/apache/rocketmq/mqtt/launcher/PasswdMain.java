@@ -97,7 +97,7 @@ public final class PasswdMain implements Callable<Integer> {
         }
         if (!requests.isGatewayRunning()) {
             if (wasInFile || !delete) {
-                Path unused = requests.add(user, path, PasswdRequests.LATER);
+                var _ = requests.add(user, path, PasswdRequests.LATER);
                 System.err.println("passwd: the gateway is stopped; a user in the metadata changes at its next start"
                         + (delete ? "" : ", unless it was removed there"));
             }

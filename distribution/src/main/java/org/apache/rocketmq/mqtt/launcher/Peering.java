@@ -31,7 +31,7 @@ final class Peering implements AutoCloseable {
                 .map(set -> new PeerConnections(host, network, set, meters))
                 .orElse(null);
         if (links == null) { // dashboards expect this metric also from a single gateway
-            Meters.Counter unused = meters.counter("mqtt_peer_requests");
+            var _ = meters.counter("mqtt_peer_requests");
         }
     }
 

@@ -200,13 +200,13 @@ final class AccessAgreementTest {
             gateway.isCutOff = !gateway.isCutOff;
         } else {
             Set<String> before = Set.copyOf(revokedAt.keySet());
-            CompletionStage<Void> unused = gateway.feed.catchUp().thenRun(() -> gateway.ended.addAll(before));
+            CompletionStage<Void> _ = gateway.feed.catchUp().thenRun(() -> gateway.ended.addAll(before));
         }
     }
 
     private void change(Random random, String name, String fresh) {
         Tokens tokens = gateways.get(random.nextInt(gateways.size())).tokens;
-        CompletionStage<?> unused = switch (random.nextInt(5)) {
+        var _ = switch (random.nextInt(5)) {
             case 0 -> {
                 revoked(secrets.put(name, fresh));
                 yield tokens.store(new Token(name, Role.ADMIN, Token.hashOf(fresh), null));

@@ -64,16 +64,16 @@ final class PublicTypes {
 
     private static Stream<Class<?>> classesIn(Type... signature) {
         return Arrays.stream(signature).flatMap(type -> {
-            if (type instanceof ParameterizedType generic) {
-                return Stream.concat(classesIn(generic.getRawType()), classesIn(generic.getActualTypeArguments()));
-            } else if (type instanceof WildcardType wildcard) {
-                return Stream.concat(classesIn(wildcard.getUpperBounds()), classesIn(wildcard.getLowerBounds()));
-            } else if (type instanceof GenericArrayType array) {
-                return classesIn(array.getGenericComponentType());
-            } else if (type instanceof Class<?> found) {
-                return found.isArray() ? classesIn(found.getComponentType()) : Stream.<Class<?>>of(found);
-            }
-            return Stream.empty();
+            return switch (type) {
+                case ParameterizedType generic ->
+                    Stream.concat(classesIn(generic.getRawType()), classesIn(generic.getActualTypeArguments()));
+                case WildcardType wildcard ->
+                    Stream.concat(classesIn(wildcard.getUpperBounds()), classesIn(wildcard.getLowerBounds()));
+                case GenericArrayType array -> classesIn(array.getGenericComponentType());
+                case Class<?> found ->
+                    found.isArray() ? classesIn(found.getComponentType()) : Stream.<Class<?>>of(found);
+                case null, default -> Stream.empty();
+            };
         });
     }
 

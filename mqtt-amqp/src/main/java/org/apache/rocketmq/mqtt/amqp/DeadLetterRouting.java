@@ -32,7 +32,7 @@ record DeadLetterRouting(TenantExchanges exchanges, Host host) implements QueueP
     public CompletionStage<List<Message>> route(DeadLetter letter) {
         return Stages.invoke(() -> routed(letter, host.millis())).handle((routed, fault) -> {
             if (fault == null && routed.exchange() != null) {
-                CompletionStage<Void> unused = letter.ended().thenRun(routed.onFinished());
+                var _ = letter.ended().thenRun(routed.onFinished());
                 for (TopicName each : routed.passedTo()) {
                     if (!letter.mayPublish().test(each)) {
                         throw refused("the user who declared the queue may not publish to " + Tenant.local(each));

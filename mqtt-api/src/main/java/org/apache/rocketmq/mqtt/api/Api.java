@@ -91,7 +91,7 @@ public final class Api implements AutoCloseable {
 
     /** Logs a warning if the files of users, rules or tokens differ between gateways. To be called regularly. */
     public void compareFiles() {
-        CompletionStage<List<String>> unused = files.find();
+        var _ = files.find();
     }
 
     public FrontWatch fronts() {

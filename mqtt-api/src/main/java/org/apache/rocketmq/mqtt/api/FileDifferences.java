@@ -49,8 +49,8 @@ final class FileDifferences {
     private static List<String> warnings(List<Digests> all) {
         Map<String, Map<String, Set<String>>> gateways = new TreeMap<>();
         for (Digests each : all) {
-            each.byKey.forEach((key, digest) -> gateways.computeIfAbsent(key, unused -> new HashMap<>())
-                    .computeIfAbsent(digest, unused -> new TreeSet<>())
+            each.byKey.forEach((key, digest) -> gateways.computeIfAbsent(key, _ -> new HashMap<>())
+                    .computeIfAbsent(digest, _ -> new TreeSet<>())
                     .add(each.gateway));
         }
         return gateways.entrySet().stream()

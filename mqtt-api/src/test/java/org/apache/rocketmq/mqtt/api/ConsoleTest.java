@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.report.SystemSource;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
@@ -128,7 +127,7 @@ final class ConsoleTest {
                     .contains("Users")
                     .doesNotContain("Cluster", "Tenants", "Configuration");
         } finally {
-            CompletionStage<Void> unused = gateway.clients.forget(new ClientId("$tenant:acme/valve"));
+            var _ = gateway.clients.forget(new ClientId("$tenant:acme/valve"));
             browser.run("sessionStorage.clear()");
             browser.open(url);
             browser.await("h1", "Overview");

@@ -148,7 +148,7 @@ final class TenantLimitsTest extends TwoGateways {
         one.routing = new CompletableFuture<>();
         CompletionService<Integer> answers = new ExecutorCompletionService<>(threads);
         for (int i = 0; i < 4; i++) {
-            Future<Integer> unused = answers.submit(() -> subscribe("&tenant=acme"));
+            Future<Integer> _ = answers.submit(() -> subscribe("&tenant=acme"));
         }
         assertThat(answers.take().get()).isEqualTo(409);
         one.routing.complete(null);

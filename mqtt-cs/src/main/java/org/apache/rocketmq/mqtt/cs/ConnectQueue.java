@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.cs;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -169,7 +168,7 @@ public final class ConnectQueue {
 
         /** Leaves the queue, and returns the permit. May be called again. */
         public void release() {
-            Runnable unused = stopWaiting();
+            var _ = stopWaiting();
             logins.remove(this);
             claims -= isClaiming ? 1 : 0;
             isClaiming = false;
@@ -272,7 +271,7 @@ public final class ConnectQueue {
     /** Unlike other tasks, a scheduled one runs only after the loop has read from its sockets again. */
     private void schedule(long nanos, Runnable task) {
         if (!loop.isShuttingDown()) {
-            Future<?> unused = loop.schedule(task, nanos, TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(task, nanos, TimeUnit.NANOSECONDS);
         }
     }
 

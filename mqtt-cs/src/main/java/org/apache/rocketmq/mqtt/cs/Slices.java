@@ -19,7 +19,7 @@ public final class Slices {
             action.accept(items.next());
         }
         if (items.hasNext()) {
-            Future<?> unused = owner.executor()
+            Future<?> _ = owner.executor()
                     .schedule(
                             () -> PortCall.run(() -> forEach(owner, items, action, then), owner),
                             0,

@@ -13,11 +13,11 @@ public final class Timers {
 
     /** Runs a task later. Nobody can cancel it, so it must check whether it is still wanted. */
     public static void after(ScheduledExecutorService loop, long millis, Runnable task) {
-        Future<?> unused = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+        var _ = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 
     public static void after(ScheduledExecutorService loop, Duration delay, Runnable task) {
-        Future<?> unused = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Does nothing if no timer was started. */

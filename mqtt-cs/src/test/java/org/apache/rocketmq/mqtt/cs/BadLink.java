@@ -8,7 +8,6 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -103,7 +102,7 @@ public final class BadLink implements Closeable {
     }
 
     private void at(long nanos, Runnable task) {
-        Future<?> unused = timer.schedule(task, nanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        var _ = timer.schedule(task, nanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 
     @Override

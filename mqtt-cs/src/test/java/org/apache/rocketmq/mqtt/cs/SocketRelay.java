@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.cs;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.io.IOException;
@@ -50,7 +49,7 @@ final class SocketRelay extends SimpleChannelInboundHandler<ByteBuf> {
         ByteBuffer bytes = ByteBuffer.allocate(1 << 16);
         int count = read(bytes);
         if (count > 0) {
-            ChannelFuture unused = client.writeAndFlush(Unpooled.wrappedBuffer(bytes.flip()));
+            var _ = client.writeAndFlush(Unpooled.wrappedBuffer(bytes.flip()));
         } else if (count < 0) {
             close();
         }

@@ -34,9 +34,9 @@ public interface WholeGateway {
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         Runnable next = () -> {
-            Object unused = runLoop(loop, rounds - 1).thenAccept(done::complete);
+            Object _ = runLoop(loop, rounds - 1).thenAccept(done::complete);
         };
-        Object unused = loop.schedule(next, 0, TimeUnit.SECONDS);
+        var _ = loop.schedule(next, 0, TimeUnit.SECONDS);
         return done;
     }
 }

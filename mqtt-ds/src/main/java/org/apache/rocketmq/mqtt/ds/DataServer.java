@@ -747,7 +747,7 @@ public final class DataServer implements AutoCloseable {
         sweep.close();
         subscribedQueues.close();
         if (routeRequests != null) {
-            CompletionStage<Void> unused = routeRequests.end();
+            var _ = routeRequests.end();
         }
         CompletionStage<Void> unusedEnd = orphans.end();
         backend.close();

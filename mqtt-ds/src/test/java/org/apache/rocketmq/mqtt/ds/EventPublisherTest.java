@@ -344,7 +344,7 @@ final class EventPublisherTest {
             }
             receiver.answerWith();
             int before = receiver.received().size();
-            try (EventPublisher unused = sender(OTHER, receiver)) {
+            try (var _ = sender(OTHER, receiver)) {
                 await().atMost(60, SECONDS)
                         .until(() -> idsSince(before, receiver).contains("7-3"));
             }

@@ -295,7 +295,7 @@ final class SeveralBrokersTest {
     @SuppressWarnings("try") // one subscriber is only held
     private void readFromSuggestedSlave(TopicFilter filter, StartPoint from, DataServer server) throws Exception {
         // The window of the first starts at the end. It closes with both, so that later subscribers must read again.
-        try (Subscriber unused = Subscriber.to(filter.value(), routes, server);
+        try (var _ = Subscriber.to(filter.value(), routes, server);
                 Subscriber behind = Subscriber.resuming(filter, from, server)) {
             await("old messages are read from the slave")
                     .atMost(20, SECONDS)

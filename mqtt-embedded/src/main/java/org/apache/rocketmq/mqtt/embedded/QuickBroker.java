@@ -71,7 +71,7 @@ final class QuickBroker extends BrokerController {
     @Override
     public void start() throws Exception {
         super.start();
-        Future<?> unused = getScheduledExecutorService()
+        Future<?> _ = getScheduledExecutorService()
                 .scheduleWithFixedDelay(
                         this::forgetPulls, FORGET_PULLS_SECONDS, FORGET_PULLS_SECONDS, TimeUnit.SECONDS);
     }

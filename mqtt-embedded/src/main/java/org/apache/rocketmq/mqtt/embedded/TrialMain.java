@@ -21,7 +21,7 @@ final class TrialMain {
         try {
             EmbeddedOptions options = EmbeddedOptions.in(Path.of(args[0]));
             EmbeddedRocketMq running = EmbeddedRocketMq.start(options);
-            WarmUp unused = WarmUp.begin(options, LIFETIME);
+            var _ = WarmUp.begin(options, LIFETIME);
             EmbeddedRocketMqMain.writeWhole(Path.of(args[1]), running.namesrvAddr());
             Thread.sleep(LIFETIME.toMillis());
         } catch (IOException | InterruptedException | RuntimeException e) {

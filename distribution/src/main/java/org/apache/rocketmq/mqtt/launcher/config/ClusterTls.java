@@ -79,7 +79,7 @@ final class ClusterTls {
         boolean enabled = checked.get(RocketMqKeys.TLS_ENABLED);
         for (Key<String> key : List.of(RocketMqKeys.TLS_TRUST, RocketMqKeys.TLS_CERTIFICATE, RocketMqKeys.TLS_KEY)) {
             if (enabled) {
-                Optional<Path> unused = checked.file(key);
+                var _ = checked.file(key);
             } else if (checked.find(key).isPresent()) {
                 checked.fault(key, checked.get(key), "not set, or rocketmqTls=true");
             }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.config;
 
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,7 @@ public record FrontProcessSettings(
     public static FrontProcessSettings load(Path directory, Path home, Map<String, String> environment) {
         Validation checked = new Validation(directory, home, environment);
         ExampleSecrets.check(checked);
-        Optional<InetAddress> unused = checked.address(ListenerKeys.BIND_ADDRESS);
+        var _ = checked.address(ListenerKeys.BIND_ADDRESS);
         List<Listener> listeners = ListenerSettings.ofFront(checked);
         List<String> gateways = gateways(checked);
         Optional<LinkSecurity> security = LinkSettings.security(checked);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.config;
 
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -198,7 +197,7 @@ public record Settings(
         Validation checked = new Validation(directory, home, environment);
         ExampleSecrets.check(checked);
         checkWatermarks(checked);
-        Optional<InetAddress> unused = checked.address(ListenerKeys.BIND_ADDRESS);
+        var _ = checked.address(ListenerKeys.BIND_ADDRESS);
         Optional<NodeList> nodes = NodeList.of(checked);
         checkPartition(checked);
         checkFurtherPartitions(checked);

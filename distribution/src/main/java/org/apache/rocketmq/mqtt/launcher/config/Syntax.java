@@ -333,7 +333,7 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser, Unary
 
     private static boolean isPath(String text) {
         try {
-            Path unused = Path.of(text);
+            var _ = Path.of(text);
             return true;
         } catch (InvalidPathException e) {
             return false;

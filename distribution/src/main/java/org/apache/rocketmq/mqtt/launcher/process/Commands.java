@@ -27,7 +27,7 @@ public final class Commands {
     /** @return the exit code */
     public static int run(Object command, String... args) {
         return parser(command)
-                .setParameterExceptionHandler((fault, unused) -> {
+                .setParameterExceptionHandler((fault, _) -> {
                     CommandLine failed = fault.getCommandLine();
                     System.err.println(failed.getCommandSpec().root().name() + ": " + fault.getMessage());
                     System.err.print("usage: " + failed.getHelp().synopsis("usage: ".length()));

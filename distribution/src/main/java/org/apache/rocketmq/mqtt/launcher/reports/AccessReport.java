@@ -175,7 +175,7 @@ public record AccessReport(
 
     @Override
     public void checkRules(String text) {
-        RuleListing unused = RuleAuthorizer.checkStored(text);
+        var _ = RuleAuthorizer.checkStored(text);
     }
 
     @Override

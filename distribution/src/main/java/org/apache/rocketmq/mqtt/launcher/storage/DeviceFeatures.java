@@ -131,7 +131,7 @@ public final class DeviceFeatures {
     }
 
     private void shareSecret(ReplyProofs replies) {
-        CompletionStage<String> unused = SharedSecret.load(parts.bookmarks, ReplyProofs.SECRET, parts.host)
+        CompletionStage<String> _ = SharedSecret.load(parts.bookmarks, ReplyProofs.SECRET, parts.host)
                 .whenComplete((secret, fault) -> {
                     if (fault == null) {
                         replies.share(secret);
@@ -194,7 +194,7 @@ public final class DeviceFeatures {
         parts.metadata.removeDeleted(
                 parts.tenants, tenant -> served().queues.deleteAll(tenant, parts.metadata.clients()));
         CompletionStage<Void> unusedFirst = forwarding.reload();
-        Scheduler.RepeatingTask unused = parts.scheduler.every(FORWARD_CHECK_MILLIS, () -> {
+        Scheduler.RepeatingTask _ = parts.scheduler.every(FORWARD_CHECK_MILLIS, () -> {
             CompletionStage<Void> unusedNext = forwarding.reload();
         });
     }

@@ -52,7 +52,7 @@ public final class PasswdRelay implements AutoCloseable {
         answerAll(false);
         gatewayFile = FileChannel.open(requests.gatewayFile(), StandardOpenOption.WRITE);
         FileLock unusedLock = gatewayFile.lock(); // ends with the channel
-        Scheduler.RepeatingTask unused = thread.every(CHECK_MILLIS, this::check);
+        Scheduler.RepeatingTask _ = thread.every(CHECK_MILLIS, this::check);
     }
 
     private void check() {

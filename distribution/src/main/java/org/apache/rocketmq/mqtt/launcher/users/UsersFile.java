@@ -97,7 +97,7 @@ public final class UsersFile {
             return new ArrayList<>();
         }
         byte[] content = Files.readAllBytes(target);
-        Users unused = Users.of(path, content);
+        var _ = Users.of(path, content);
         return new ArrayList<>(FileText.of(content).lines().toList());
     }
 

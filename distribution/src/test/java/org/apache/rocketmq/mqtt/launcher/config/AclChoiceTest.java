@@ -109,7 +109,7 @@ final class AclChoiceTest {
     void shippedRulesAreValid() {
         Path shipped = Path.of("..", "conf", "acl.conf").toAbsolutePath().normalize();
 
-        RuleAuthorizer unused = RuleAuthorizer.open(shipped, false, new CountingMeters());
+        var _ = RuleAuthorizer.open(shipped, false, new CountingMeters());
     }
 
     @Test

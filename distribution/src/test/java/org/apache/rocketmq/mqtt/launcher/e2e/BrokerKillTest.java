@@ -55,7 +55,7 @@ final class BrokerKillTest {
         Set<String> acknowledged = ConcurrentHashMap.newKeySet();
         for (int i = 0; i < MESSAGES; i++) {
             String payload = Integer.toString(i);
-            CompletionStage<Void> unused = publisher
+            CompletionStage<Void> _ = publisher
                     .publishWith()
                     .topic("kill/" + i % 4)
                     .qos(MqttQos.AT_LEAST_ONCE)

@@ -110,7 +110,7 @@ final class PacketClient implements Closeable {
             throw new EOFException("the server has closed the connection");
         }
         if (packet.type() == AUTH) {
-            int unused = packet.reasonCode();
+            var _ = packet.reasonCode();
             return new Packet(AUTH, 0, 0, "AUTH" + readProperties(packet));
         }
         return packet.type() == PUBLISH ? publish(packet) : other(packet.type(), packet.rest());

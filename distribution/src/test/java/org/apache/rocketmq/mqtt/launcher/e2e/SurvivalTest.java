@@ -118,7 +118,7 @@ final class SurvivalTest {
     private static void publish(Mqtt3AsyncClient client, String topic, int first, Set<String> acknowledged) {
         for (int i = first; i < first + UNDER_LOAD; i++) {
             String payload = Integer.toString(i);
-            CompletionStage<Void> unused = client.publishWith()
+            CompletionStage<Void> _ = client.publishWith()
                     .topic(topic)
                     .qos(MqttQos.EXACTLY_ONCE)
                     .payload(payload.getBytes(StandardCharsets.UTF_8))

@@ -206,32 +206,21 @@ public final class AmqpChannel {
     }
 
     private CompletionStage<?> handleRequest(Method method) {
-        if (method instanceof Basic.Consume consume) {
-            return consumes.consume(consume, queues.resolve(consume.getQueue()));
-        } else if (method instanceof Basic.Cancel cancel) {
-            return consumes.cancel(cancel);
-        } else if (method instanceof Basic.Get get) {
-            return consumes.get(get, queues.resolve(get.getQueue()));
-        } else if (method instanceof Queue.Declare declare) {
-            return queues.declare(declare);
-        } else if (method instanceof Queue.Bind bind) {
-            return queues.bind(bind);
-        } else if (method instanceof Queue.Unbind unbind) {
-            return queues.unbind(unbind);
-        } else if (method instanceof Queue.Purge purge) {
-            return queues.purge(purge);
-        } else if (method instanceof Queue.Delete delete) {
-            return queues.delete(delete);
-        } else if (method instanceof AMQImpl.Exchange.Declare declare) {
-            return exchanges.declare(declare);
-        } else if (method instanceof AMQImpl.Exchange.Delete delete) {
-            return exchanges.delete(delete);
-        } else if (method instanceof AMQImpl.Exchange.Bind bind) {
-            return exchanges.bind(bind);
-        } else if (method instanceof AMQImpl.Exchange.Unbind unbind) {
-            return exchanges.unbind(unbind);
-        }
-        throw refusalOf(method.protocolMethodName());
+        return switch (method) {
+            case Basic.Consume consume -> consumes.consume(consume, queues.resolve(consume.getQueue()));
+            case Basic.Cancel cancel -> consumes.cancel(cancel);
+            case Basic.Get get -> consumes.get(get, queues.resolve(get.getQueue()));
+            case Queue.Declare declare -> queues.declare(declare);
+            case Queue.Bind bind -> queues.bind(bind);
+            case Queue.Unbind unbind -> queues.unbind(unbind);
+            case Queue.Purge purge -> queues.purge(purge);
+            case Queue.Delete delete -> queues.delete(delete);
+            case AMQImpl.Exchange.Declare declare -> exchanges.declare(declare);
+            case AMQImpl.Exchange.Delete delete -> exchanges.delete(delete);
+            case AMQImpl.Exchange.Bind bind -> exchanges.bind(bind);
+            case AMQImpl.Exchange.Unbind unbind -> exchanges.unbind(unbind);
+            default -> throw refusalOf(method.protocolMethodName());
+        };
     }
 
     private static AmqpException refusalOf(String method) {
@@ -317,23 +306,26 @@ public final class AmqpChannel {
     }
 
     private void failed(Throwable fault, @Nullable Method cause) {
-        if (fault instanceof AmqpException error) {
-            fail(error, cause);
-        } else if (fault instanceof GatewayException refusal && refusal.quota() != null) {
-            fail(ReplyCode.PRECONDITION_FAILED.because(GatewayException.plainText(fault)), cause);
-        } else if (fault instanceof GatewayException) { // clients recover connections, but not channels
-            LOG.warn(
-                    "client={} {} failed: {}",
-                    connection.session().id(),
-                    cause == null ? "basic.deliver" : cause.protocolMethodName(),
-                    GatewayException.plainText(fault));
-            fail(
-                    ReplyCode.INTERNAL_ERROR.because(
-                            "RocketMQ or the metadata is not available (expected: connect again)"),
-                    cause);
-        } else {
-            dropWaiting();
-            connection.session().owner().fail(fault);
+        switch (fault) {
+            case AmqpException error -> fail(error, cause);
+            case GatewayException refusal
+            when refusal.quota() != null ->
+                fail(ReplyCode.PRECONDITION_FAILED.because(GatewayException.plainText(fault)), cause);
+            case GatewayException _ -> { // clients recover connections, but not channels
+                LOG.warn(
+                        "client={} {} failed: {}",
+                        connection.session().id(),
+                        cause == null ? "basic.deliver" : cause.protocolMethodName(),
+                        GatewayException.plainText(fault));
+                fail(
+                        ReplyCode.INTERNAL_ERROR.because(
+                                "RocketMQ or the metadata is not available (expected: connect again)"),
+                        cause);
+            }
+            default -> {
+                dropWaiting();
+                connection.session().owner().fail(fault);
+            }
         }
     }
 
@@ -370,7 +362,7 @@ public final class AmqpChannel {
 
     private void afterEnd(Runnable task) {
         end();
-        CompletionStage<Void> unused = released.thenRun(task);
+        var _ = released.thenRun(task);
     }
 
     /** Finishes the methods that have arrived, and then returns the unanswered messages to their queues. */

@@ -70,7 +70,7 @@ final class Deliveries {
         AmqpMessage content = contentOf(message, whole);
         Method method = new Basic.Deliver(
                 consumer.tag, lastTag + 1, message.isRedelivered(), content.exchange(), content.routingKey());
-        boolean unused = send(method, content, whole, sent, consumer.acknowledges);
+        var _ = send(method, content, whole, sent, consumer.acknowledges);
     }
 
     /** Returns false if the message cannot be sent, and has become a dead letter. */

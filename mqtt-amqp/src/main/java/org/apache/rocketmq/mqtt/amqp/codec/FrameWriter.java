@@ -94,7 +94,7 @@ public final class FrameWriter {
     }
 
     public void send(int channel, Method method) {
-        boolean unused = send(channel, method, null, Payload.EMPTY.bytes());
+        var _ = send(channel, method, null, Payload.EMPTY.bytes());
     }
 
     /** Returns false, and sends nothing, if the properties do not fit into a frame: AMQP cannot split them. */

@@ -73,30 +73,24 @@ public final class HeaderValues {
     }
 
     private static String of(@Nullable Object value) {
-        if (value instanceof LongString text) {
-            return ofBytes(text.getBytes());
-        } else if (value instanceof String text) {
-            return ofBytes(text.getBytes(UTF_8));
-        } else if (value instanceof byte[] bytes) {
-            return ofBytes(bytes);
-        } else if (value instanceof Float || value instanceof Double) {
-            return "f" + ((Number) value).doubleValue();
-        } else if (value instanceof BigDecimal decimal) {
-            return "d" + decimal;
-        } else if (value instanceof Number number) {
-            return "n" + number.longValue();
-        } else if (value instanceof Date time) {
-            return "n" + time.toInstant().getEpochSecond();
-        } else if (value instanceof List<?> items) {
-            return ofParts("a", items.stream().map(HeaderValues::of));
-        } else if (value instanceof Map<?, ?> table) {
-            return ofParts(
-                    "t",
-                    table.entrySet().stream()
-                            .map(each -> of(Arrays.asList(each.getKey(), each.getValue())))
-                            .sorted());
-        }
-        return "v" + value; // true, false or null
+        return switch (value) {
+            case LongString text -> ofBytes(text.getBytes());
+            case String text -> ofBytes(text.getBytes(UTF_8));
+            case byte[] bytes -> ofBytes(bytes);
+            case Float number -> "f" + number.doubleValue();
+            case Double number -> "f" + number;
+            case BigDecimal decimal -> "d" + decimal;
+            case Number number -> "n" + number.longValue();
+            case Date time -> "n" + time.toInstant().getEpochSecond();
+            case List<?> items -> ofParts("a", items.stream().map(HeaderValues::of));
+            case Map<?, ?> table ->
+                ofParts(
+                        "t",
+                        table.entrySet().stream()
+                                .map(each -> of(Arrays.asList(each.getKey(), each.getValue())))
+                                .sorted());
+            case null, default -> "v" + value; // true, false or null
+        };
     }
 
     private static String ofBytes(byte[] bytes) {

@@ -157,17 +157,17 @@ final class PublishedProperties {
 
     /** The value of a header as RabbitMQ gives it to MQTT clients; null for tables, arrays and binary data. */
     static @Nullable String textOf(@Nullable Object value) {
-        if (value instanceof LongString bytes) {
-            String text = bytes.toString();
-            return isText(text) && Arrays.equals(text.getBytes(UTF_8), bytes.getBytes()) ? text : null;
-        } else if (value instanceof String text) {
-            return isText(text) ? text : null;
-        } else if (value instanceof Date time) {
-            return Long.toString(time.toInstant().getEpochSecond());
-        } else if (value instanceof Number || value instanceof Boolean) {
-            return value.toString();
-        }
-        return value == null ? "" : null;
+        return switch (value) {
+            case LongString bytes -> {
+                String text = bytes.toString();
+                yield isText(text) && Arrays.equals(text.getBytes(UTF_8), bytes.getBytes()) ? text : null;
+            }
+            case String text -> isText(text) ? text : null;
+            case Date time -> Long.toString(time.toInstant().getEpochSecond());
+            case Number _, Boolean _ -> String.valueOf(value);
+            case null -> "";
+            default -> null;
+        };
     }
 
     /** MQTT clients may close their connection when they get a control character. */

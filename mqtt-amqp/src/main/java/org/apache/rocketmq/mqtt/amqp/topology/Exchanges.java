@@ -102,7 +102,7 @@ public final class Exchanges {
 
     void noticeArrived() {
         notices.incrementAndGet();
-        Future<?> unused = host.after(Duration.ZERO, this::refresh);
+        Future<?> _ = host.after(Duration.ZERO, this::refresh);
     }
 
     /** Whether all gateways know conditions of bindings, and exchanges that are not {@link Exchange#isBasic}. */
@@ -116,7 +116,7 @@ public final class Exchanges {
     }
 
     void refresh() {
-        CompletionStage<?> unused = latest().whenComplete((read, fault) -> {
+        CompletionStage<?> _ = latest().whenComplete((read, fault) -> {
             if (fault != null) {
                 LOG.debug("exchanges were not read, the known ones stay", fault);
             }
@@ -214,7 +214,7 @@ public final class Exchanges {
             return known != null
                     ? CompletableFuture.completedStage(known)
                     : new Retry(REREADS, (millis, task) -> {
-                                Future<?> unused = host.after(Duration.ofMillis(millis), task);
+                                var _ = host.after(Duration.ofMillis(millis), task);
                             })
                             .until(host.nanos() + LONGEST_READ.toNanos(), host::nanos)
                             .asLongAs(() ->

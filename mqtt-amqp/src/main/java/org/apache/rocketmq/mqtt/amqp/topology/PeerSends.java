@@ -75,7 +75,7 @@ final class PeerSends {
     void routeAdded(TopicFilter route) {
         if (route.value().startsWith(ownRequests)) {
             String id = route.value().substring(ownRequests.length());
-            CompletionStage<?> unused = host.delay(Duration.ZERO) // outside the listener of the routes
+            CompletionStage<?> _ = host.delay(Duration.ZERO) // outside the listener of the routes
                     .thenCompose(later -> finishOwn.apply(Tenant.of(id)))
                     .thenCompose(finished -> show(ANSWER + id))
                     .whenComplete((shown, fault) -> {

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -110,7 +109,7 @@ public final class QueueDirectory {
     public CompletionStage<Boolean> isConnected(
             String owner, Predicate<String> isReached, ScheduledExecutorService timer) {
         Executor later = task -> {
-            Future<?> unused = timer.schedule(task, 1, TimeUnit.SECONDS);
+            var _ = timer.schedule(task, 1, TimeUnit.SECONDS);
         };
         return isConnected(new ClientId(owner), isReached, later, LEASE_WAIT_SECONDS);
     }

@@ -45,7 +45,7 @@ final class RoutedSends {
 
     /** Ends all waits, because no earlier message gets a confirm. A gateway without its broker would give them up only one by one. */
     void abandon() {
-        CompletionStage<Void> unused = finished();
+        var _ = finished();
         List.copyOf(awaited).forEach(batch -> batch.finished.complete(null));
     }
 
@@ -60,7 +60,7 @@ final class RoutedSends {
             earlier = all;
             awaited.add(closed);
         }
-        CompletionStage<Void> unused = closed.finished.thenRun(() -> awaited.remove(closed));
+        CompletionStage<Void> _ = closed.finished.thenRun(() -> awaited.remove(closed));
         closed.remove();
         return all;
     }

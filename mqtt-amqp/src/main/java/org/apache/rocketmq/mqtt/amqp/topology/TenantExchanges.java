@@ -49,7 +49,7 @@ public final class TenantExchanges {
             }
         });
         tenants.listen(() -> inUse.keySet().removeIf(each -> !each.isDefault() && tenants.find(each) == null));
-        Exchanges unused = of(Tenant.DEFAULT);
+        var _ = of(Tenant.DEFAULT);
     }
 
     public Exchanges of(Tenant tenant) {

@@ -128,16 +128,13 @@ final class WireClient {
 
     private static String describe(Method got) {
         String name = got.protocolMethodName();
-        if (got instanceof Connection.Close close) {
-            return name + " " + close.getReplyCode();
-        } else if (got instanceof Channel.Close close) {
-            return name + " " + close.getReplyCode();
-        } else if (got instanceof Basic.Ack ack) {
-            return name + " " + ack.getDeliveryTag() + (ack.getMultiple() ? " multiple" : "");
-        } else if (got instanceof Basic.Nack nack) {
-            return name + " " + nack.getDeliveryTag() + (nack.getMultiple() ? " multiple" : "");
-        }
-        return got instanceof Connection.Blocked blocked ? name + " " + blocked.getReason() : name;
+        return switch (got) {
+            case Connection.Close close -> name + " " + close.getReplyCode();
+            case Channel.Close close -> name + " " + close.getReplyCode();
+            case Basic.Ack ack -> name + " " + ack.getDeliveryTag() + (ack.getMultiple() ? " multiple" : "");
+            case Basic.Nack nack -> name + " " + nack.getDeliveryTag() + (nack.getMultiple() ? " multiple" : "");
+            case null, default -> got instanceof Connection.Blocked blocked ? name + " " + blocked.getReason() : name;
+        };
     }
 
     boolean isOpen() {

@@ -106,7 +106,7 @@ public final class FrontWatch {
         if (isChecking.compareAndSet(false, true)) {
             hasNews = false;
             checkedNanos = calls.host().nanos();
-            CompletionStage<Fronts> unused = check().whenComplete((found, fault) -> {
+            CompletionStage<Fronts> _ = check().whenComplete((found, fault) -> {
                 isChecking.set(false);
                 if (hasNews) {
                     checkInBackground();

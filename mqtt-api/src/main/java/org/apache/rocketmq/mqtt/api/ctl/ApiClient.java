@@ -98,16 +98,13 @@ record ApiClient(
 
     /** The address, the cause of a failed request, and the remedy. */
     String describe(IOException failure) {
-        String expected;
-        if (failure instanceof SSLException) {
-            expected = "MQTT_ADMIN_CERTIFICATE with the gateway's certificate, or http:// if it has none";
-        } else if (failure instanceof SocketTimeoutException) {
-            expected = "a gateway that answers; a change may still have been made";
-        } else if (failure instanceof ConnectException || failure instanceof UnknownHostException) {
-            expected = "a running gateway at this address; see bin/mqtt.sh status, or MQTT_ADMIN_URL";
-        } else {
-            expected = "the REST API of a gateway, by default on port 9090, with https:// if it has a certificate";
-        }
+        String expected = switch (failure) {
+            case SSLException _ -> "MQTT_ADMIN_CERTIFICATE with the gateway's certificate, or http:// if it has none";
+            case SocketTimeoutException _ -> "a gateway that answers; a change may still have been made";
+            case ConnectException _, UnknownHostException _ ->
+                "a running gateway at this address; see bin/mqtt.sh status, or MQTT_ADMIN_URL";
+            default -> "the REST API of a gateway, by default on port 9090, with https:// if it has a certificate";
+        };
         return server + ": " + IoFailure.of(failure) + " (expected: " + expected + ")";
     }
 

@@ -54,7 +54,7 @@ final class FleetUsers {
             UserUpload upload = new UserUpload(
                     calls, arguments.options().containsKey("overwrite"), progress, this::tell, this::print);
             names.forEach(name -> upload.add(newUser(file + ":" + name.number(), name.text())));
-            boolean unused = upload.finish(new JsonObject());
+            var _ = upload.finish(new JsonObject());
         } catch (ImportCalls.RefusedException e) {
             tell(String.valueOf(e.getMessage()));
         } catch (UncheckedIOException e) {

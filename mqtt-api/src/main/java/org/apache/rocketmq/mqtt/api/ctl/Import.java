@@ -99,7 +99,7 @@ final class Import {
                     + namespace + ", if the users belong there)");
             return false;
         }
-        JsonObject unused = calls.send("PUT", "/tenants/" + namespace, new JsonObject());
+        var _ = calls.send("PUT", "/tenants/" + namespace, new JsonObject());
         tell("note: the namespace " + namespace + " becomes a tenant, whose users log in as " + namespace + ":USER");
         // A tenant allows what no rule denies, also where the default tenant does not.
         boolean allowsRest = new RuleUpload(calls, this::tell).allowsOtherwise();
@@ -161,7 +161,7 @@ final class Import {
     private boolean store(ImportCalls calls, long faults, @Nullable List<String> lastRules) {
         long total = userCount();
         if (total > 0) { // rules for users that the gateway cannot take would lock all clients out
-            JsonObject unused = calls.send("GET", "/users?limit=1", null);
+            var _ = calls.send("GET", "/users?limit=1", null);
         }
         JsonObject result = new JsonObject();
         if (calls.api().tenant() != null) {

@@ -115,7 +115,7 @@ record OptionValue(
     private static Optional<String> time(String text) {
         String joined = text.replaceFirst("(?<=^\\d{4}-\\d\\d-\\d\\d) ", "T");
         try {
-            OffsetDateTime unused = OffsetDateTime.parse(joined);
+            var _ = OffsetDateTime.parse(joined);
             return Optional.of(joined);
         } catch (DateTimeException e) { // the caller names the value
             return Optional.empty();

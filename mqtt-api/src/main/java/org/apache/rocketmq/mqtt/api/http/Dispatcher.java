@@ -137,7 +137,7 @@ public final class Dispatcher {
         if (isOpen(http)) {
             execute(call, answer);
         } else if (callers.isAhead(call.headers)) {
-            CompletionStage<Void> unused = callers.catchUp()
+            CompletionStage<Void> _ = callers.catchUp()
                     .thenRun(() -> identify(call, answer))
                     .exceptionally(fault -> {
                         answer.accept(Response.of(Problem.of(fault)));
@@ -179,7 +179,7 @@ public final class Dispatcher {
         }
         String body = match.route().auditedBody().apply(call.body);
         String action = (call.described() + " " + body).strip();
-        CompletableFuture<Void> unused = CompletableFuture.completedFuture(match)
+        CompletableFuture<Void> _ = CompletableFuture.completedFuture(match)
                 .thenCompose(found -> handle(call, found))
                 .exceptionally(fault -> Response.of(Problem.of(fault)))
                 .thenAccept(response -> finish(call, kindOf(match.route(), response), action, response, answer));

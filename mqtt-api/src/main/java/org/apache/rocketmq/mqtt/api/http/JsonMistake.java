@@ -94,7 +94,7 @@ record JsonMistake(Gson gson) {
             return isWhole(simple, type);
         }
         try {
-            Object unused = gson.fromJson(value, type);
+            var _ = gson.fromJson(value, type);
             return true;
         } catch (JsonParseException | DateTimeException e) {
             return false; // the caller names the value

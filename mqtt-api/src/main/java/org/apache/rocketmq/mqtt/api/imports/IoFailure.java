@@ -21,26 +21,21 @@ public final class IoFailure {
 
     /** The caller names the file or the address. */
     public static String of(IOException failure) {
-        if (failure instanceof NoSuchFileException) {
-            return "no such file";
-        } else if (failure instanceof AccessDeniedException) {
-            return "permission denied";
-        } else if (failure instanceof FileSystemException ofFile) {
-            return Objects.requireNonNullElse(ofFile.getReason(), ofFile.getFile() + " is in the way");
-        } else if (failure instanceof CharacterCodingException) {
-            return "not text in UTF-8";
-        } else if (failure instanceof UnknownHostException) {
-            return "unknown host";
-        } else if (failure instanceof SocketTimeoutException) {
-            return "no answer in time";
-        } else if (failure instanceof ConnectException) {
-            return "cannot connect: " + innermostMessage(failure);
-        } else if (failure instanceof SSLException) {
-            return failure.getCause() instanceof CertificateException
-                    ? "the certificate is not trusted: " + innermostMessage(failure)
-                    : "TLS failed: " + innermostMessage(failure);
-        }
-        return failure instanceof EOFException ? "the data ends too early" : innermostMessage(failure);
+        return switch (failure) {
+            case NoSuchFileException _ -> "no such file";
+            case AccessDeniedException _ -> "permission denied";
+            case FileSystemException ofFile ->
+                Objects.requireNonNullElse(ofFile.getReason(), ofFile.getFile() + " is in the way");
+            case CharacterCodingException _ -> "not text in UTF-8";
+            case UnknownHostException _ -> "unknown host";
+            case SocketTimeoutException _ -> "no answer in time";
+            case ConnectException _ -> "cannot connect: " + innermostMessage(failure);
+            case SSLException _ ->
+                failure.getCause() instanceof CertificateException
+                        ? "the certificate is not trusted: " + innermostMessage(failure)
+                        : "TLS failed: " + innermostMessage(failure);
+            default -> failure instanceof EOFException ? "the data ends too early" : innermostMessage(failure);
+        };
     }
 
     private static String innermostMessage(Throwable failure) {

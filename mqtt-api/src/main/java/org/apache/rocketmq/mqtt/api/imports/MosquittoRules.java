@@ -3,8 +3,8 @@ package org.apache.rocketmq.mqtt.api.imports;
 
 import java.io.IOException;
 import java.io.LineNumberReader;
-import java.util.Collections;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.access.RuleText;

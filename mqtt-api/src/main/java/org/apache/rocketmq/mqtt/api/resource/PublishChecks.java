@@ -88,7 +88,7 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
 
     /** For the topic on which a caller waits for an answer. */
     public void checkSubscription(TopicFilter filter, Request request) {
-        TopicFilter unused = validFilter("responseTopic", filter.value());
+        var _ = validFilter("responseTopic", filter.value());
         if (request.caller().role() != Role.ADMIN
                 && !authorizer.maySubscribe(personOf(request), filter, Qos.AT_MOST_ONCE)) {
             throw ApiException.forbidden(

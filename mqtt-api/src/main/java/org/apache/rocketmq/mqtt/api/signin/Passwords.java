@@ -73,8 +73,7 @@ public record Passwords(Operators operators, PasswordHashing hashing, GuessLimit
                             guesses.check(name, address);
                             Operator account = operators.get(name);
                             if (account == null || account.via() != Caller.Via.PASSWORD) {
-                                String unused =
-                                        hashing.hash(normal(password)); // an unknown name takes as long as a known one
+                                var _ = hashing.hash(normal(password)); // an unknown name takes as long as a known one
                             } else if (hashing.matches(account.credential(), normal(password))) {
                                 return account.credential();
                             }

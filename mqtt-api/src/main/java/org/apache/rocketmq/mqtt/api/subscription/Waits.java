@@ -77,7 +77,7 @@ public final class Waits {
     }
 
     private void open(TopicFilter filter, Watched watched) {
-        CompletionStage<FilterWatch> unused = FilterWatch.open(
+        CompletionStage<FilterWatch> _ = FilterWatch.open(
                         filter,
                         routes,
                         queues,
@@ -104,7 +104,7 @@ public final class Waits {
         watched.waiters.remove(waiter);
         Watched left = byFilter.computeIfPresent(filter, (same, present) -> present.waiters.isEmpty() ? null : present);
         if (!watched.equals(left)) {
-            CompletionStage<Void> unused = watched.watch.thenAcceptAsync(FilterWatch::close); // not inside its listener
+            CompletionStage<Void> _ = watched.watch.thenAcceptAsync(FilterWatch::close); // not inside its listener
         }
     }
 }

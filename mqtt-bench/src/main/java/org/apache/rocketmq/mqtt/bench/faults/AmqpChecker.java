@@ -154,7 +154,7 @@ final class AmqpChecker extends FeatureChecker {
     }
 
     synchronized void connectionEnded(String consumer, long now) {
-        connectionEnds.computeIfAbsent(consumer, unused -> new ArrayList<>()).add(now);
+        connectionEnds.computeIfAbsent(consumer, _ -> new ArrayList<>()).add(now);
     }
 
     synchronized void vanished(String queue, long now) {

@@ -95,7 +95,7 @@ abstract class AmqpClient implements AutoCloseable {
             Channel channel = factory.newConnection(name).createChannel();
             opened(channel);
             current = channel;
-            channel.addShutdownListener(cause -> on(channel, unused -> end("disconnected", reason(cause))));
+            channel.addShutdownListener(cause -> on(channel, _ -> end("disconnected", reason(cause))));
             log("connected", "protocol", "amqp");
         } catch (IOException | TimeoutException | ShutdownSignalException e) {
             end("failed", reason(e));
@@ -140,7 +140,7 @@ abstract class AmqpClient implements AutoCloseable {
         }
         ifConnected(channel -> {
             leaving();
-            later(noticeMillis, () -> on(channel, unused -> leave(channel, orderly)));
+            later(noticeMillis, () -> on(channel, _ -> leave(channel, orderly)));
         });
     }
 
@@ -190,7 +190,7 @@ abstract class AmqpClient implements AutoCloseable {
                 scene.failures.add(name + " failed: " + e);
             }
         };
-        var unused = thread.schedule(guarded, millis, TimeUnit.MILLISECONDS);
+        var _ = thread.schedule(guarded, millis, TimeUnit.MILLISECONDS);
     }
 
     @Override

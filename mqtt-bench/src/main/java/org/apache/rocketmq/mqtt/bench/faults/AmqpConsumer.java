@@ -37,8 +37,8 @@ final class AmqpConsumer extends AmqpClient {
         channel.basicConsume(
                 queue,
                 false,
-                (tag, delivery) -> on(channel, unused -> handle(channel, delivery)),
-                tag -> on(channel, unused -> {
+                (tag, delivery) -> on(channel, _ -> handle(channel, delivery)),
+                tag -> on(channel, _ -> {
                     throw new IOException(
                             "cancelled by the gateway"); // the next connection shows whether the queue exists
                 }));

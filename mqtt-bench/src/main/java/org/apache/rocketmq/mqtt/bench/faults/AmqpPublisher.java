@@ -30,8 +30,8 @@ final class AmqpPublisher extends AmqpClient {
     @Override
     void opened(Channel channel) throws IOException {
         channel.addConfirmListener(
-                (tag, multiple) -> on(channel, unused -> answered(tag, multiple, true)),
-                (tag, multiple) -> on(channel, unused -> answered(tag, multiple, false)));
+                (tag, multiple) -> on(channel, _ -> answered(tag, multiple, true)),
+                (tag, multiple) -> on(channel, _ -> answered(tag, multiple, false)));
         channel.confirmSelect();
     }
 

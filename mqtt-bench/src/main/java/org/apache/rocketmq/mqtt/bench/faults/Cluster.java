@@ -133,7 +133,7 @@ public final class Cluster implements AutoCloseable {
 
     private void addProxy(Link link, InetSocketAddress entrance, InetSocketAddress exit) throws IOException {
         ServerSocket listener = new ServerSocket(entrance.getPort(), 0, entrance.getAddress());
-        proxies.computeIfAbsent(link, unused -> new ArrayList<>()).add(new Proxy(listener, exit));
+        proxies.computeIfAbsent(link, _ -> new ArrayList<>()).add(new Proxy(listener, exit));
     }
 
     private ChildProcess newProcess(Node node, ProcessBuilder builder) {

@@ -71,7 +71,7 @@ final class DelayedLoad implements FeatureLoad {
         ByteBuf payload = Unpooled.buffer(Stamp.BYTES);
         stamp.write(payload);
         String path = "/publish?qos=2&delaySeconds=" + seconds + "&topic=" + topic;
-        var unused = apis.get((int) ((number / 2 + failures) % apis.size()))
+        var _ = apis.get((int) ((number / 2 + failures) % apis.size()))
                 .send("POST", path, ByteBufUtil.getBytes(payload), "Idempotency-Key", "delayed-" + number)
                 .whenComplete((answer, fault) -> {
                     int status = log("posted", number, answer, fault);
@@ -102,7 +102,7 @@ final class DelayedLoad implements FeatureLoad {
 
     private void cancel(long number, String id) {
         checker.cancelling(number);
-        var unused = apis.get(scene.between(0, apis.size() - 1))
+        var _ = apis.get(scene.between(0, apis.size() - 1))
                 .send("DELETE", "/delayed/" + id, new byte[0])
                 .whenComplete((answer, fault) -> checker.cancelled(
                         number,

@@ -56,7 +56,7 @@ final class Features implements AutoCloseable {
             report.note("gave up waiting for " + String.join(", ", loads.keySet()) + ": nothing has arrived for "
                     + seconds + " s");
         }
-        boolean unused = Pacer.await(QUIET_SECONDS, this::progress, () -> false);
+        boolean _ = Pacer.await(QUIET_SECONDS, this::progress, () -> false);
     }
 
     private long progress() {

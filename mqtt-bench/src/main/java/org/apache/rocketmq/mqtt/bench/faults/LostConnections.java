@@ -27,7 +27,7 @@ final class LostConnections {
     /** Takeovers close connections on purpose, and have their own checker. */
     private synchronized void lost(String clientId, String reason) {
         if (judging && !clientId.contains(TakeoverClient.NAME)) {
-            clientsByReason.computeIfAbsent(reason, unused -> new ArrayList<>()).add(clientId);
+            clientsByReason.computeIfAbsent(reason, _ -> new ArrayList<>()).add(clientId);
             log.event("lost", "client", clientId, "reason", reason);
         }
     }

@@ -93,7 +93,7 @@ final class RedeliveryChecker {
     }
 
     private Client client(String name) {
-        return clients.computeIfAbsent(name, unused -> new Client());
+        return clients.computeIfAbsent(name, _ -> new Client());
     }
 
     synchronized void connected(String name, int gateway, boolean clean) {

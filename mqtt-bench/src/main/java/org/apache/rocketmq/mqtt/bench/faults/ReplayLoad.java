@@ -69,7 +69,7 @@ final class ReplayLoad implements FeatureLoad, ClientObserver {
     /** One that never gets all messages stays until the end, and has no successor. */
     private void leaveWhenDone(PositionReader late, int number) {
         if (late.reader.hasAll()) {
-            var unused = late.mqtt.disconnect();
+            var _ = late.mqtt.disconnect();
             scene.later(scene.between(45_000, 90_000), () -> startLate(number + 1));
         } else {
             scene.later(LOOK_MILLIS, () -> leaveWhenDone(late, number));

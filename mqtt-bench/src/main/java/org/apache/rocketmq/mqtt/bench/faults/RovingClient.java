@@ -131,7 +131,7 @@ class RovingClient implements SessionClient.Listener {
         session.subscribed(filter, scene.mayRefuse() ? 0 : code);
         log(lacksSubscription ? "refused" : "subscribed", "filter", filter);
         if (lacksSubscription) {
-            var unused = scene.gateways.loop(0).schedule(() -> mqtt.move(true), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = scene.gateways.loop(0).schedule(() -> mqtt.move(true), RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -125,7 +125,7 @@ final class Scene {
             }
         };
         if (!thread.isShutdown()) {
-            var unused = thread.schedule(guarded, millis, TimeUnit.MILLISECONDS);
+            var _ = thread.schedule(guarded, millis, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -142,7 +142,7 @@ final class Scene {
     /** No more clients come and go. */
     void stop() {
         thread.shutdownNow();
-        boolean unused = Pacer.await(1, thread::isTerminated);
+        boolean _ = Pacer.await(1, thread::isTerminated);
     }
 
     /** A SUBSCRIBE needs the metadata, and all gateways have to know of it. */

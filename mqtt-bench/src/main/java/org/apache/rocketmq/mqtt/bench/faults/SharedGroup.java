@@ -88,7 +88,7 @@ final class SharedGroup {
     }
 
     private void leave(SharedMember member) {
-        var unused = member.leave(scene.between(0, 1) == 0);
+        var _ = member.leave(scene.between(0, 1) == 0);
     }
 
     /** For some seconds. The group keeps its messages for the next member, which may have a new client id. */

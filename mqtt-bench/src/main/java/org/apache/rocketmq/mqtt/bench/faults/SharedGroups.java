@@ -71,7 +71,7 @@ final class SharedGroups implements ClientObserver, AutoCloseable {
     /** Returns when each group has a member, from which on it must get all messages. */
     void start() {
         groups.forEach(group -> scene.later(0, () -> group.start(members)));
-        boolean unused = Pacer.await(
+        boolean _ = Pacer.await(
                 SETUP_SECONDS,
                 () -> groups.stream().allMatch(SharedGroup::isReady)
                         || groups.stream().anyMatch(SharedGroup::isRefused));
@@ -106,7 +106,7 @@ final class SharedGroups implements ClientObserver, AutoCloseable {
         if (!complete) {
             report.note("gave up waiting for groups: nothing has arrived for " + quietSeconds + " s");
         }
-        boolean unused = Pacer.await(QUIET_SECONDS, this::progress, () -> false);
+        boolean _ = Pacer.await(QUIET_SECONDS, this::progress, () -> false);
     }
 
     private long progress() {

@@ -91,8 +91,7 @@ public final class StressTest implements Scenario {
                 connections.add(Connection.openSmall(servers, i, servers.connect("deaf-" + i, 0, true), this));
                 int wanted = i + 1;
                 if (wanted % atATime == 0 || wanted == count) {
-                    boolean unused =
-                            Pacer.await(PATIENCE_SECONDS / 4, subscribed::get, () -> subscribed.get() >= wanted);
+                    boolean _ = Pacer.await(PATIENCE_SECONDS / 4, subscribed::get, () -> subscribed.get() >= wanted);
                 }
             }
         }

@@ -96,7 +96,7 @@ record Targets(Cluster cluster) {
     }
 
     private static Optional<Node> await(Supplier<Optional<Node>> elected) {
-        boolean unused = Pacer.await(ELECTION_SECONDS, () -> elected.get().isPresent());
+        boolean _ = Pacer.await(ELECTION_SECONDS, () -> elected.get().isPresent());
         return elected.get();
     }
 }

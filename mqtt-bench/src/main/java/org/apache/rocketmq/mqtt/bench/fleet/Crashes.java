@@ -91,7 +91,7 @@ final class Crashes {
     }
 
     private Node node(int number) {
-        return nodes.computeIfAbsent(number, unused -> new Node());
+        return nodes.computeIfAbsent(number, _ -> new Node());
     }
 
     private static void forgetStored(Node node, long nowNanos) {

@@ -147,7 +147,7 @@ final class Device extends FleetClient<MqttClient> {
         healthy = false;
         event("sends DISCONNECT");
         checks.connections().leaving(Objects.requireNonNull(attempt));
-        var unused = disconnect();
+        var _ = disconnect();
     }
 
     /** One direction fails, and the device does not notice it yet. */

@@ -32,7 +32,7 @@ final class History {
     synchronized void event(String device, String what) {
         String line = Instant.ofEpochMilli(System.currentTimeMillis()) + " " + device + " " + what;
         file.println(line);
-        Deque<String> events = latest.computeIfAbsent(device, unused -> new ArrayDeque<>());
+        Deque<String> events = latest.computeIfAbsent(device, _ -> new ArrayDeque<>());
         events.add(line);
         if (events.size() > KEPT_EVENTS) {
             events.remove();

@@ -58,8 +58,7 @@ final class MessageChecker {
 
     /** All messages of the flow must reach this device, or the {@link #BACKEND}. */
     synchronized void expect(String name, int flow) {
-        DeliveryChecker.Receiver receiver =
-                receivers.computeIfAbsent(name, unused -> deliveries.addReceiver(name, false));
+        DeliveryChecker.Receiver receiver = receivers.computeIfAbsent(name, _ -> deliveries.addReceiver(name, false));
         receiver.expectAll(flow, flows.get(flow).qos);
         nextSequences.put(new Subscription(name, flow), 0L);
     }

@@ -63,13 +63,13 @@ final class Schedule {
                 device.subscribe(Rollout.PUSHED);
             }
             device.connect();
-            var unused = device.ready().thenRun(this::begin);
+            var _ = device.ready().thenRun(this::begin);
         });
     }
 
     private void begin() {
         repeat(device.type.commandSeconds, random.split(), this::command);
-        repeat(device.type.reportSeconds, random.split(), unused -> report());
+        repeat(device.type.reportSeconds, random.split(), _ -> report());
         if (device.type.breakSeconds > 0) {
             repeat(device.type.breakSeconds, random.split(), this::breakLink);
         }

@@ -38,7 +38,7 @@ final class Balancer {
     /** To be called each second. It does not wait for the answer. */
     void check(int node) {
         double at = recorder.now();
-        CompletableFuture<?> unused = get(node, "/readyz", CHECK_TIMEOUT)
+        CompletableFuture<?> _ = get(node, "/readyz", CHECK_TIMEOUT)
                 .handle((answer, fault) -> fault == null
                         ? new Check(node, at, answer.statusCode(), answer.body().strip())
                         : new Check(node, at, 0, "no answer"))

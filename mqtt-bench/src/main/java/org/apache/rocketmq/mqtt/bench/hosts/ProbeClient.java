@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.bench.hosts;
 
 import io.netty.buffer.ByteBuf;
-import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.bench.hosts.History.Probe;
 import org.apache.rocketmq.mqtt.bench.hosts.History.Step;
 import org.apache.rocketmq.mqtt.bench.load.SessionChecker;
@@ -104,7 +103,7 @@ final class ProbeClient implements SessionClient.Listener {
             isOver = true;
             recorder.add(new Probe(node, begun, recorder.now(), step));
             mqtt.cancelTimer();
-            CompletableFuture<Void> unused = mqtt.leave(step == Step.DONE);
+            var _ = mqtt.leave(step == Step.DONE);
         }
     }
 }

@@ -53,7 +53,7 @@ final class AmqpQueues implements AutoCloseable {
                     .connect(login.getHost(), login.getPort())
                     .syncUninterruptibly());
             consumers.add(consumer);
-            boolean unused = Pacer.await(
+            boolean _ = Pacer.await(
                     SETUP_SECONDS,
                     () -> consumer.isConsuming() || !consumer.failure().isEmpty());
             if (!consumer.isConsuming()) {

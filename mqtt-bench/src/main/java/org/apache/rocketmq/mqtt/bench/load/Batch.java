@@ -93,7 +93,7 @@ final class Batch implements ClientObserver, AutoCloseable {
 
         /** Waits for all messages, and returns when the last one arrived. Their absence is a fault. */
         long awaitAll(Report report) {
-            boolean unused = Pacer.await(quietSeconds, arrived::sum, () -> arrived.sum() >= size());
+            boolean _ = Pacer.await(quietSeconds, arrived::sum, () -> arrived.sum() >= size());
             report.faultIf(size() - arrived.sum(), "messages did not arrive in time");
             return lastNanos;
         }

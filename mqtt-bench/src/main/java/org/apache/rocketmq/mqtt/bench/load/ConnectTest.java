@@ -92,7 +92,7 @@ public record ConnectTest(boolean hold) implements Scenario {
                 Pacer.parkUntil(start + TimeUnit.SECONDS.toNanos(client.index) / options.number("rate"));
                 client.connect();
             }
-            boolean unused = await(connected, all.size());
+            var _ = await(connected, all.size());
             double seconds = (System.nanoTime() - start) / 1e9;
             int opened = connected.get();
             Pacer.sleep(options.number("hold"));
@@ -165,7 +165,7 @@ public record ConnectTest(boolean hold) implements Scenario {
                     connack.record(System.nanoTime() - begun);
                 }
                 if (next != null) {
-                    var unused = mqtt.disconnect();
+                    var _ = mqtt.disconnect();
                 }
             }
 

@@ -41,7 +41,7 @@ final class ConnectTimes {
     }
 
     void report(Report report) {
-        boolean unused = Pacer.await(PATIENCE_SECONDS, ended::get, () -> ended.get() == started);
+        boolean _ = Pacer.await(PATIENCE_SECONDS, ended::get, () -> ended.get() == started);
         Map<String, Object> row = times.row("side", name);
         row.put("failed", started - times.count());
         report.row("connects", row);

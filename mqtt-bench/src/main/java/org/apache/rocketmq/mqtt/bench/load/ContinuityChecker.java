@@ -43,7 +43,7 @@ final class ContinuityChecker {
     private int disconnects;
 
     synchronized void found(String what, String client) {
-        findings.computeIfAbsent(what, unused -> new ArrayList<>()).add(client);
+        findings.computeIfAbsent(what, _ -> new ArrayList<>()).add(client);
     }
 
     synchronized void disconnected(String client, String reason) {
@@ -88,7 +88,7 @@ final class ContinuityChecker {
     synchronized List<String> faults() {
         Map<String, List<String>> all = new TreeMap<>(findings);
         BiConsumer<String, String> add = (what, about) ->
-                all.computeIfAbsent(what, unused -> new ArrayList<>()).add(about);
+                all.computeIfAbsent(what, _ -> new ArrayList<>()).add(about);
         due.forEach(one -> add.accept(one.notice.plural + " of closed connections missing", one.client));
         deliveries.inexactPaths(add);
         List<String> faults = new ArrayList<>(deliveries.faults());

@@ -55,7 +55,7 @@ final class DeviceStep {
 
     /** Returns when all have ended, or when none has succeeded for so many seconds. */
     void await(int patienceSeconds, Report report) {
-        boolean unused = Pacer.await(patienceSeconds, this::tellProgress, this::hasEnded);
+        boolean _ = Pacer.await(patienceSeconds, this::tellProgress, this::hasEnded);
         describe(report);
     }
 

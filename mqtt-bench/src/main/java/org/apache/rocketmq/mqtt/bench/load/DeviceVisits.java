@@ -158,7 +158,7 @@ record DeviceVisits(
         private void leave() {
             if (!isLeaving()) {
                 mqtt().cancelTimer();
-                var unused = disconnect().thenRunAsync(this::end, servers.loop(slot));
+                var _ = disconnect().thenRunAsync(this::end, servers.loop(slot));
             }
         }
 

@@ -21,7 +21,7 @@ public final class LivePairs implements AutoCloseable {
 
     /** At the highest rate, at which the JVM compiles soonest, and then at the fixed one. */
     public void warmUp() {
-        double unused = throughput(options.nanos("warmup") * 3 / 4);
+        var _ = throughput(options.nanos("warmup") * 3 / 4);
         long now = System.nanoTime();
         Pacer.run(options.number("rate"), now, now + options.nanos("warmup") / 4, clients::send);
     }

@@ -252,7 +252,7 @@ public final class LoadClients implements AutoCloseable {
 
     /** Waits until the threads of the clients have taken the messages of {@link #send}, or take no further one. */
     void awaitSent(int quietSeconds) {
-        boolean unused = Pacer.await(quietSeconds, published::sum, this::areAllSent);
+        boolean _ = Pacer.await(quietSeconds, published::sum, this::areAllSent);
     }
 
     private boolean areAllSent() {
@@ -276,7 +276,7 @@ public final class LoadClients implements AutoCloseable {
         } catch (IllegalStateException e) {
             report.fault("at the end, " + e.getMessage());
         }
-        boolean unused = Pacer.await(QUIET_SECONDS, checker::progress, () -> false);
+        boolean _ = Pacer.await(QUIET_SECONDS, checker::progress, () -> false);
     }
 
     /** Adds counts and faults, for a server that has no reason to close connections or to refuse messages. */

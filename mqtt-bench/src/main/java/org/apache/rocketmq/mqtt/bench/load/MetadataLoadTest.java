@@ -197,7 +197,7 @@ public final class MetadataLoadTest implements Scenario {
             AtomicReference<Throwable> failure = new AtomicReference<>();
             for (int i = 0; i < count && failure.get() == null; i++) {
                 room.acquire();
-                CompletionStage<?> unused = operation.apply(i).whenComplete((done, fault) -> {
+                CompletionStage<?> _ = operation.apply(i).whenComplete((done, fault) -> {
                     failure.compareAndSet(null, fault);
                     room.release();
                 });

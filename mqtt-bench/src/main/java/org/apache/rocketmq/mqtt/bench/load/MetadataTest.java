@@ -109,7 +109,7 @@ public final class MetadataTest implements Scenario {
         long begin = System.nanoTime();
         for (int i = 0; i < count; i++) {
             room.acquire();
-            CompletionStage<Void> unused = call.apply(i).whenComplete((done, failure) -> {
+            CompletionStage<Void> _ = call.apply(i).whenComplete((done, failure) -> {
                 failed.addAndGet(failure == null ? 0 : 1);
                 room.release();
             });

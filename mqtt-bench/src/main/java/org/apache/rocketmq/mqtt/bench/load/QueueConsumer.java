@@ -71,7 +71,7 @@ final class QueueConsumer extends ByteToMessageDecoder {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        var unused = ctx.writeAndFlush(Unpooled.wrappedBuffer(PROTOCOL), ctx.voidPromise());
+        var _ = ctx.writeAndFlush(Unpooled.wrappedBuffer(PROTOCOL), ctx.voidPromise());
     }
 
     @Override
@@ -83,13 +83,14 @@ final class QueueConsumer extends ByteToMessageDecoder {
             if (in.readUnsignedByte() != AMQP.FRAME_END) {
                 throw new IOException("a frame without its end");
             }
-            if (type == AMQP.FRAME_METHOD) {
-                method(payload);
-            } else if (type == AMQP.FRAME_HEADER) {
-                size = payload.getLong(4);
-                missing = size;
-            } else if (type == AMQP.FRAME_BODY) {
-                body(payload);
+            switch (type) {
+                case AMQP.FRAME_METHOD -> method(payload);
+                case AMQP.FRAME_HEADER -> {
+                    size = payload.getLong(4);
+                    missing = size;
+                }
+                case AMQP.FRAME_BODY -> body(payload);
+                default -> {}
             }
         }
     }
@@ -105,25 +106,24 @@ final class QueueConsumer extends ByteToMessageDecoder {
     }
 
     private void answer(Method method) throws IOException {
-        if (method instanceof AMQP.Connection.Start) {
-            String response = "\0" + login.getUsername() + "\0" + login.getPassword();
-            send(
-                    0,
-                    new AMQImpl.Connection.StartOk(
-                            Map.of(), "PLAIN", LongStringHelper.asLongString(response), "en_US"));
-        } else if (method instanceof AMQP.Connection.Tune tune) {
-            send(0, new AMQImpl.Connection.TuneOk(CHANNEL, tune.getFrameMax(), 0));
-            send(0, new AMQImpl.Connection.Open(login.getVirtualHost(), "", false));
-        } else if (method instanceof AMQP.Connection.OpenOk) {
-            send(CHANNEL, new AMQImpl.Channel.Open(""));
-        } else if (method instanceof AMQP.Channel.OpenOk) {
-            send(CHANNEL, new AMQImpl.Basic.Qos(0, prefetch, false));
-        } else if (method instanceof AMQP.Basic.QosOk) {
-            send(CHANNEL, new AMQImpl.Basic.Consume(0, queue, "", false, false, false, false, Map.of()));
-        } else if (method instanceof AMQP.Basic.ConsumeOk) {
-            consuming = true;
-        } else {
-            throw new IOException(method.toString());
+        switch (method) {
+            case AMQP.Connection.Start _ -> {
+                String response = "\0" + login.getUsername() + "\0" + login.getPassword();
+                send(
+                        0,
+                        new AMQImpl.Connection.StartOk(
+                                Map.of(), "PLAIN", LongStringHelper.asLongString(response), "en_US"));
+            }
+            case AMQP.Connection.Tune tune -> {
+                send(0, new AMQImpl.Connection.TuneOk(CHANNEL, tune.getFrameMax(), 0));
+                send(0, new AMQImpl.Connection.Open(login.getVirtualHost(), "", false));
+            }
+            case AMQP.Connection.OpenOk _ -> send(CHANNEL, new AMQImpl.Channel.Open(""));
+            case AMQP.Channel.OpenOk _ -> send(CHANNEL, new AMQImpl.Basic.Qos(0, prefetch, false));
+            case AMQP.Basic.QosOk _ ->
+                send(CHANNEL, new AMQImpl.Basic.Consume(0, queue, "", false, false, false, false, Map.of()));
+            case AMQP.Basic.ConsumeOk _ -> consuming = true;
+            default -> throw new IOException(method.toString());
         }
     }
 
@@ -146,7 +146,7 @@ final class QueueConsumer extends ByteToMessageDecoder {
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
         if (unwritten.isReadable()) {
-            var unused = ctx.writeAndFlush(
+            var _ = ctx.writeAndFlush(
                     ctx.alloc().ioBuffer(unwritten.readableBytes()).writeBytes(unwritten), ctx.voidPromise());
             unwritten.clear();
         }
@@ -162,7 +162,7 @@ final class QueueConsumer extends ByteToMessageDecoder {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         fail(cause.toString());
-        var unused = ctx.close();
+        var _ = ctx.close();
     }
 
     private void fail(String reason) {

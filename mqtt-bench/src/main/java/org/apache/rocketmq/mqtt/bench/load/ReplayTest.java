@@ -85,7 +85,7 @@ public final class ReplayTest implements Scenario {
             long start = System.nanoTime();
             long messages = 0;
             while (System.nanoTime() - start < nanos && report.ok()) {
-                double unused = run(1);
+                var _ = run(1);
                 messages += batch.size();
             }
             return messages * 1e9 / (System.nanoTime() - start);

@@ -135,7 +135,7 @@ public final class TenantsTest implements Scenario {
         Pacer.sleep(options.number("warmup"));
         describeIdle(0, figures, options, report);
         for (int i = 0; i < options.number("n"); i++) {
-            String unused = tenants.add(Integer.toString(i));
+            var _ = tenants.add(Integer.toString(i));
         }
         describeIdle(options.number("n"), figures, options, report);
     }

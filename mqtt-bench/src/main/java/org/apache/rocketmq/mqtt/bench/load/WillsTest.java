@@ -47,7 +47,7 @@ public record WillsTest() implements Scenario {
                 } else {
                     Shell.run(kill);
                 }
-                boolean unused = Pacer.await(wait, wills::count, () -> wills.count() == devices.count());
+                boolean _ = Pacer.await(wait, wills::count, () -> wills.count() == devices.count());
                 Pacer.sleep(options.number("linger") / 1e3);
             }
             probes.awaitAnswers(wait, "new clients", report);
@@ -122,7 +122,7 @@ public record WillsTest() implements Scenario {
         }
 
         void awaitAnswers(int seconds, String name, Report report) {
-            boolean unused = Pacer.await(seconds, unanswered::get, () -> unanswered.get() == 0);
+            boolean _ = Pacer.await(seconds, unanswered::get, () -> unanswered.get() == 0);
             report.latency("connack of " + name, connack);
             report.faultIf(unanswered.get(), name + " have no CONNACK");
             failures.forEach((reason, times) -> report.faultIf(times, name + " have no connection: " + reason));

@@ -125,7 +125,7 @@ public final class MqttClient implements SessionClient, Connection.Listener {
                 acknowledgement.run();
             }
         };
-        var unused = loop.schedule(ifConnected, handlingMillis, TimeUnit.MILLISECONDS);
+        var _ = loop.schedule(ifConnected, handlingMillis, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -301,7 +301,7 @@ public final class MqttClient implements SessionClient, Connection.Listener {
         }
         left.complete(null);
         if (wanted) {
-            var unused = loop.schedule(this::open, retryMillis.getAsInt(), TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(this::open, retryMillis.getAsInt(), TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -41,7 +41,7 @@ final class PropertyReader {
     }
 
     static void skip(ByteBuf in) {
-        int unused = read(in, 0, 0);
+        var _ = read(in, 0, 0);
     }
 
     private static int variableLength(ByteBuf in) {

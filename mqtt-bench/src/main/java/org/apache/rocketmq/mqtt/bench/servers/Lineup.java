@@ -72,7 +72,7 @@ final class Lineup {
     }
 
     private Distribution distribution(Path folder) {
-        return distributions.computeIfAbsent(folder, unused -> new Distribution(folder, gatewayVariables));
+        return distributions.computeIfAbsent(folder, _ -> new Distribution(folder, gatewayVariables));
     }
 
     private static Map<String, String> gatewayVariables(Options options) throws UsageException {

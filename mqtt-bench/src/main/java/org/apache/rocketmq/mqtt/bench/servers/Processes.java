@@ -182,7 +182,7 @@ final class Processes implements AutoCloseable {
         List<ProcessHandle> children = process.process().descendants().toList();
         if (!children.isEmpty()) {
             process.process().destroy();
-            boolean unused = Pacer.await(STOP_SECONDS, () -> !process.isAlive());
+            boolean _ = Pacer.await(STOP_SECONDS, () -> !process.isAlive());
             children.forEach(ProcessHandle::destroyForcibly);
         }
         process.close();

@@ -70,7 +70,7 @@ final class PlannedFaultsTest {
             if (event.change() instanceof ClientEvent.Disconnected) {
                 TopicName topic =
                         new TopicName("$SYS/brokers/a/clients/" + event.client().value() + "/disconnected");
-                var unused = store.append(new Message(topic, Payload.EMPTY, Qos.AT_LEAST_ONCE, false, null));
+                var _ = store.append(new Message(topic, Payload.EMPTY, Qos.AT_LEAST_ONCE, false, null));
             }
         }
 

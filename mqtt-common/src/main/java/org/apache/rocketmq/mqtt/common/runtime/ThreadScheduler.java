@@ -27,7 +27,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     @Override
     public void after(long delayMillis, Runnable task) {
         try {
-            Future<?> unused = executor.schedule(guarded(task), delayMillis, TimeUnit.MILLISECONDS);
+            var _ = executor.schedule(guarded(task), delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("scheduler closed, task not run delayMillis={}", delayMillis, e);
         }

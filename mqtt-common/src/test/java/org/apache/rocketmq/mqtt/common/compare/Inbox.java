@@ -2,9 +2,9 @@
 package org.apache.rocketmq.mqtt.common.compare;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

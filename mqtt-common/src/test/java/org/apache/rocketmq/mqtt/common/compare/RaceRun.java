@@ -81,7 +81,7 @@ final class RaceRun implements AutoCloseable {
         CompletionService<Task> ended = new ExecutorCompletionService<>(threads);
         try {
             for (Task task : tasks) {
-                var unused = ended.submit(() -> {
+                var _ = ended.submit(() -> {
                     task.run();
                     return task;
                 });

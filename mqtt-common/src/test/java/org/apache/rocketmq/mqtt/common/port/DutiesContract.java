@@ -126,7 +126,7 @@ public abstract class DutiesContract {
             @Override
             public CompletionStage<Void> end() {
                 events.add("one ends " + name);
-                return ends.computeIfAbsent(name, unused -> new CompletableFuture<>());
+                return ends.computeIfAbsent(name, _ -> new CompletableFuture<>());
             }
         }));
         Awaitility.await()

@@ -113,8 +113,7 @@ public final class InMemoryCluster {
         }
         if (holder != null) {
             if (moving.add(duty)) {
-                CompletionStage<Void> unused =
-                        holder.duty(duty).end().whenComplete((ended, fault) -> moved(duty, holder));
+                CompletionStage<Void> _ = holder.duty(duty).end().whenComplete((ended, fault) -> moved(duty, holder));
             }
         } else if (next != null) {
             holders.put(duty, next);
@@ -242,7 +241,7 @@ public final class InMemoryCluster {
             unanswered.add(call);
             CompletionStage<Payload> unusedRemoval = answer.whenComplete((given, fault) -> unanswered.remove(call));
             try {
-                CompletionStage<Payload> unused = handler.answer(self(), copyOf(request))
+                CompletionStage<Payload> _ = handler.answer(self(), copyOf(request))
                         .whenComplete((given, fault) -> answered(answer, given, fault));
             } catch (RuntimeException e) {
                 answered(answer, Payload.EMPTY, e);

@@ -71,7 +71,7 @@ final class ResumptionTest {
 
     @Test
     void keepsThePeerCertificateOfAConnection() throws Exception {
-        CompletionStage<Void> unused = answer();
+        var _ = answer();
         try (SSLSocket socket = connected()) {
             assertThat(socket.getSession().getPeerCertificates()[0]).isInstanceOf(X509Certificate.class);
             assertThat(socket.getSession().getProtocol()).isEqualTo("TLSv1.3");
@@ -81,7 +81,7 @@ final class ResumptionTest {
 
     /** Connects, and reads the byte that the server sends after it has accepted the certificate. */
     private int call() throws IOException {
-        CompletionStage<Void> unused = answer();
+        var _ = answer();
         try (SSLSocket socket = connected()) {
             return socket.getInputStream().read();
         }

@@ -155,7 +155,7 @@ public final class Permissions {
         if (isOwn(author, topic.value()) && mayPublish(author, topic, message.qos(), message.retain())) {
             return true;
         }
-        Refusal unused = denied(isWill ? Action.WILL : Action.DELAYED, author, topic.value(), message.qos());
+        var _ = denied(isWill ? Action.WILL : Action.DELAYED, author, topic.value(), message.qos());
         return false;
     }
 

@@ -54,7 +54,7 @@ final class RuleIndex {
         for (int property = firstProperty; property < RuleKeys.PROPERTIES; property++) {
             Map<NamePattern, List<RuleKeys>> parts = new LinkedHashMap<>();
             for (RuleKeys each : keys) {
-                parts.computeIfAbsent(each.key(property), unused -> new ArrayList<>())
+                parts.computeIfAbsent(each.key(property), _ -> new ArrayList<>())
                         .add(each);
             }
             if (parts.size() > 1) {

@@ -92,7 +92,7 @@ final class RuleSet {
                 return true;
             }
         };
-        Rule unused = first(all, person);
+        var _ = first(all, person);
         return found.stream().filter(rule -> rule.isFor(person)).sorted(Comparator.comparingInt(Rule::line));
     }
 

@@ -68,7 +68,7 @@ final class BoundedHttpClient implements AutoCloseable {
         CompletableFuture<HttpResponse<byte[]>> result = new CompletableFuture<>();
         send(request, result, true);
         Future<?> timer = host.after(timeout, () -> result.completeExceptionally(new TimeoutException()));
-        CompletionStage<?> unused = result.whenComplete((response, fault) -> timer.cancel(false));
+        CompletionStage<?> _ = result.whenComplete((response, fault) -> timer.cancel(false));
         return result;
     }
 

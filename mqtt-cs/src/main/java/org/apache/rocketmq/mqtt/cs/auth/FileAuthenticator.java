@@ -145,7 +145,7 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
             PasswordHash decoy =
                     stored.sample().stream().findFirst().orElse(users.current().decoy());
             return pool.submit(attempt, key, decoy.memoryBytes(), () -> decoy.matches(password.bytes()))
-                    .thenApply(unused -> new Abstained());
+                    .thenApply(_ -> new Abstained());
         } else {
             return CompletableFuture.completedStage(new Abstained());
         }

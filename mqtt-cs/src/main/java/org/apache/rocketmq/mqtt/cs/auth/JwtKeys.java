@@ -68,7 +68,7 @@ final class JwtKeys implements AutoCloseable {
         if (source == null || isSymmetric(header)) {
             return CompletableFuture.completedStage(known(header));
         }
-        return source.refresh().thenApply(unused -> {
+        return source.refresh().thenApply(_ -> {
             if (source.current == null) {
                 throw new GatewayException(Category.RETRY, "no keys received yet from " + source.url);
             }

@@ -3,8 +3,8 @@ package org.apache.rocketmq.mqtt.cs.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import java.util.Collections;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -84,17 +84,19 @@ final class LoginRuleReader {
     }
 
     private List<String> linesOf(@Nullable Object rules, Accepted login) {
-        if (rules == null) {
-            return List.of();
-        } else if (rules instanceof List<?> list) {
-            return list.stream().flatMap(rule -> linesOfRule(rule).stream()).toList();
-        } else if (rules instanceof Map<?, ?> topicsByAction) {
-            List<String> lines = new ArrayList<>();
-            topicsByAction.forEach((action, topics) -> lines.addAll(linesOfMember(action.toString(), topics, login)));
-            lines.add("deny both"); // as in EMQX, this form is complete
-            return Collections.unmodifiableList(lines);
-        }
-        return linesOfRule(rules);
+        return switch (rules) {
+            case null -> List.of();
+            case List<?> list ->
+                list.stream().flatMap(rule -> linesOfRule(rule).stream()).toList();
+            case Map<?, ?> topicsByAction -> {
+                List<String> lines = new ArrayList<>();
+                topicsByAction.forEach(
+                        (action, topics) -> lines.addAll(linesOfMember(action.toString(), topics, login)));
+                lines.add("deny both"); // as in EMQX, this form is complete
+                yield Collections.unmodifiableList(lines);
+            }
+            default -> linesOfRule(rules);
+        };
     }
 
     /** EMQX ignores other members. That allows too much only if one was meant to deny. */

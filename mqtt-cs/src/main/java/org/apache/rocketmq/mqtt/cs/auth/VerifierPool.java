@@ -223,7 +223,7 @@ final class VerifierPool<T> implements AutoCloseable {
             startChecks(refused);
         }
         for (Waiter<T> waiter : served) { // passes an exception of the task on too
-            CompletableFuture<T> unused = waiter.result().completeAsync(outcome::join, Runnable::run);
+            CompletableFuture<T> _ = waiter.result().completeAsync(outcome::join, Runnable::run);
         }
         refuse(refused);
     }

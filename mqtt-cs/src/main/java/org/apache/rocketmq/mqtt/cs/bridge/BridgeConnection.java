@@ -298,7 +298,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.B
     private void close(Phase next, boolean endsSession) {
         beginClosing(next);
         outbound.pause();
-        CompletionStage<Void> unused = inbound.stop().thenRun(() -> {
+        CompletionStage<Void> _ = inbound.stop().thenRun(() -> {
             Runnable giveUp = () -> finish("the bridge has closed its connection", false);
             if (connection == null) {
                 giveUp.run();

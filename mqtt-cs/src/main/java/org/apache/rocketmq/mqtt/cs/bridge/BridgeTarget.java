@@ -140,7 +140,7 @@ public final class BridgeTarget implements ForwardTarget {
         CompletionStage<Answer> attempt = connection == null
                 ? CompletableFuture.completedStage(Answer.unavailable("not started"))
                 : connection.inbound.storeAgain(message);
-        CompletionStage<Void> unused = attempt.thenAccept(answer -> PortCall.execute(loop, () -> {
+        CompletionStage<Void> _ = attempt.thenAccept(answer -> PortCall.execute(loop, () -> {
             if (answer.kind() != Answer.Kind.UNAVAILABLE) {
                 result.complete(answer);
             } else if (!isStopped) {

@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.cs.bridge;
 import io.netty.channel.Channel;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.Future;
 
 /**
  * Acknowledges the messages of one socket in their order [MQTT-4.6.0-2], and stops reading while too many are not done.
@@ -55,7 +54,7 @@ final class InboundAcks {
 
     private void acknowledge() {
         while (!unacknowledged.isEmpty() && unacknowledged.element().isDone) {
-            Future<?> unused = channel.write(ClientPackets.acknowledgement(unacknowledged.remove().id));
+            var _ = channel.write(ClientPackets.acknowledgement(unacknowledged.remove().id));
         }
         channel.flush();
     }

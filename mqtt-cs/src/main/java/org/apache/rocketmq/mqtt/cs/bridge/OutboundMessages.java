@@ -189,7 +189,7 @@ final class OutboundMessages {
         Message message = loopGuard.outbound(
                 next.item.message(), next.write == null ? next.message : next.write.send(next.message));
         // in a later task, so that answers which are there at once cause no recursion
-        CompletionStage<?> unused = open.publish(message)
+        CompletionStage<?> _ = open.publish(message)
                 .whenComplete((refusal, fault) -> PortCall.execute(loop, () -> {
                     if (inFlight.remove(next)) {
                         if (fault == null) {

@@ -115,7 +115,7 @@ final class RetainedWrites {
                 return;
             }
             isChecking = true;
-            CompletionStage<?> unused = present(message.topic())
+            CompletionStage<?> _ = present(message.topic())
                     .whenComplete((found, fault) -> PortCall.execute(loop, () -> {
                         if (fault == null) {
                             checked(found.orElse(null));
@@ -155,7 +155,7 @@ final class RetainedWrites {
             if (isFetched) {
                 remember(message);
             }
-            boolean unused = isNewAtServer(message.topic());
+            var _ = isNewAtServer(message.topic());
             observer.accept(message.topic());
             return remote;
         }
@@ -249,7 +249,7 @@ final class RetainedWrites {
         shownByServer(topic);
         observer.accept(topic);
         lastInbound.put(topic, end);
-        CompletionStage<Void> unused = end.thenRun(() -> lastInbound.remove(topic, end));
+        CompletionStage<Void> _ = end.thenRun(() -> lastInbound.remove(topic, end));
         return local;
     }
 

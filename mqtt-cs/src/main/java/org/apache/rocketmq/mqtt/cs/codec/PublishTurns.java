@@ -34,7 +34,7 @@ public final class PublishTurns {
             return false;
         }
         if (--left == 0) { // unlike other tasks, a scheduled one lets the loop poll first
-            Future<?> unused = loop.schedule(this::nextTurn, 0, TimeUnit.NANOSECONDS);
+            Future<?> _ = loop.schedule(this::nextTurn, 0, TimeUnit.NANOSECONDS);
         }
         return true;
     }

@@ -88,7 +88,7 @@ final class UploadQueue {
         if (!isChecked && !waiting.isEmpty()) {
             isChecked = true;
             running.values().forEach(upload -> upload.receivedAtCheck = upload.received);
-            Future<?> unused = loop.schedule(() -> closeStalled(loop), PERIOD_SECONDS, TimeUnit.SECONDS);
+            Future<?> _ = loop.schedule(() -> closeStalled(loop), PERIOD_SECONDS, TimeUnit.SECONDS);
         }
     }
 

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -321,7 +320,7 @@ final class BacklogTrimmer {
                         context.meters.readRetries.increment();
                         // The delivery goes on waiting. If the scan ended here, the client would get the messages that
                         // the limit discards (BacklogTrimmerTest#waitsForAFailedReadAndRepeatsItAfterAPause).
-                        Future<?> unused = context.schedule(retryDelay, ifRunning(again));
+                        var _ = context.schedule(retryDelay, ifRunning(again));
                         retryDelay = context.loop.nextRetry(retryDelay);
                     });
         }

@@ -456,7 +456,7 @@ final class BrokerMerge extends QueueDelivery.Merge {
                     LOG.debug("broker={} queues without a route cannot be checked: {}", broker, fault.toString());
                     // The next turn asks again. Without the pause, a broker that refuses at once would be asked in a
                     // loop (BrokerMergeTest#repeatsAFailedCheckAfterAPause).
-                    Future<?> unused = context.schedule(context.loop.settings.retryMax(), this::endCheck);
+                    Future<?> _ = context.schedule(context.loop.settings.retryMax(), this::endCheck);
                 });
     }
 

@@ -58,7 +58,7 @@ public final class GradualResume {
 
     private void searchSoon() {
         if (!context.isClosed()) {
-            Future<?> unused = context.schedule(Duration.ZERO, this::search);
+            Future<?> _ = context.schedule(Duration.ZERO, this::search);
         }
     }
 

@@ -86,7 +86,7 @@ final class GroupRemoval {
     private void write(Claim group, List<SessionChange> changes, List<GroupMessage> messages, Duration pause) {
         context.call(() -> context.loop.sessions.write(group, changes), done -> ended(messages, onRemoved), fault -> {
             if (GatewayException.of(fault).category() == Category.RETRY && !context.isClosed()) {
-                Future<?> unused =
+                Future<?> _ =
                         context.schedule(pause, () -> write(group, changes, messages, context.loop.nextRetry(pause)));
             } else {
                 ended(messages, onRefused);

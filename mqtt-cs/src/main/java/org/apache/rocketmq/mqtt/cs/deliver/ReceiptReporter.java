@@ -92,7 +92,7 @@ public final class ReceiptReporter {
         if (known != null && known.isPresent()) {
             report(known.get(), outcome);
         } else if (known != null && delivery != null && delivery.source() instanceof Delivery.Queued queued) {
-            CompletionStage<?> unused = Stages.invoke(() -> queues.read(queued)).whenComplete((found, fault) -> {
+            CompletionStage<?> _ = Stages.invoke(() -> queues.read(queued)).whenComplete((found, fault) -> {
                 if (fault == null) {
                     found.ifPresent(stored -> report(stored.message(), outcome));
                 } else {

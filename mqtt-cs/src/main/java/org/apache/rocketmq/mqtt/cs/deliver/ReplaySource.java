@@ -103,7 +103,7 @@ public final class ReplaySource extends MessageSource {
             sources.ready(this);
         } else {
             context.meters.replayWaits.increment();
-            Future<?> unused = context.schedule(WAIT_FOR_ROOM, this::openWhenPossible);
+            Future<?> _ = context.schedule(WAIT_FOR_ROOM, this::openWhenPossible);
         }
     }
 

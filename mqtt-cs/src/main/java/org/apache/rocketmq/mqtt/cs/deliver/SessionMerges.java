@@ -184,9 +184,11 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
             // A subscription that would not get the message must neither raise its QoS nor add its identifier. It has
             // begun later (QueueDeliveryTest#aFilterThatBeganLaterDoesNotRaiseTheQosOfAMessage), lacks the right
             // (QueueDeliveryTest#aFilterThatMustNotReadAMessageDoesNotRaiseItsQos), or has No Local.
-            others = others.stream().filter(other -> position >= other.from.at(broker)
-                    && !other.withholds(message)
-                    && !context.omissions.isOwn(message, other.options.get(0))).toList();
+            others = others.stream()
+                    .filter(other -> position >= other.from.at(broker)
+                            && !other.withholds(message)
+                            && !context.omissions.isOwn(message, other.options.get(0)))
+                    .toList();
         }
         // The identifiers of all subscriptions can make the one copy larger than the client accepts. Then each
         // subscription sends its own (QueueDeliveryTest#eachFilterSendsItsOwnCopyIfOneForAllWouldBeTooLarge).

@@ -495,7 +495,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
                 all -> found(reads.stream().map(CompletableFuture::join).toList()),
                 fault -> {
                     context.meters.readRetries.increment();
-                    Future<?> unused = context.schedule(pause, () -> read(context.loop.nextRetry(pause)));
+                    Future<?> _ = context.schedule(pause, () -> read(context.loop.nextRetry(pause)));
                 });
     }
 

@@ -284,7 +284,7 @@ final class ForwardOutlet implements Outlet {
 
     /** Starts no further request, and calls back when the present ones have ended and their dead letters are stored. */
     void stop(Runnable then) {
-        CompletionStage<Void> unused = requests.stop()
+        CompletionStage<Void> _ = requests.stop()
                 .thenRun(() -> PortCall.execute(loop.executor(), () -> {
                     onStopped = then;
                     PortCall.run(this::proceed, owner);

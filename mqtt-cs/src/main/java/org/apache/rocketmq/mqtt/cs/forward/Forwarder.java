@@ -61,7 +61,7 @@ final class Forwarder implements Duty {
     public void begin(BooleanSupplier sure) {
         PortCall.execute(loop.executor(), () -> {
             holdsDuty = true;
-            CompletionStage<Void> unused = update();
+            var _ = update();
         });
     }
 

@@ -56,7 +56,7 @@ public final class Forwarders implements Forwarding {
     private synchronized void tenantsChanged() {
         if (!isClosed
                 && byName.keySet().stream().anyMatch(name -> !Tenant.of(name).isDefault())) {
-            CompletionStage<Void> unused = reload();
+            var _ = reload();
         }
     }
 

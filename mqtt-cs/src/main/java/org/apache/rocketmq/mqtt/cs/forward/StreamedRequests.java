@@ -34,7 +34,7 @@ final class StreamedRequests<T> implements Requests<T> {
 
     @Override
     public void add(Object key, T message) {
-        CompletionStage<Void> unused = target.apply(message).thenAcceptAsync(answer -> settle(message, answer), owner);
+        CompletionStage<Void> _ = target.apply(message).thenAcceptAsync(answer -> settle(message, answer), owner);
     }
 
     private void settle(T message, Answer answer) {

@@ -38,7 +38,7 @@ final class ConnectOrder {
             all = earlier == null ? ended : earlier.thenCombine(ended, Boolean::logicalOr);
             attempts.put(client, all);
         }
-        CompletableFuture<Void> unused = all.thenRun(() -> attempts.remove(client, all));
+        CompletableFuture<Void> _ = all.thenRun(() -> attempts.remove(client, all));
         return earlier;
     }
 }

@@ -32,7 +32,7 @@ final class GatewayAddresses implements AutoCloseable {
 
     void start() {
         thread.after(0, this::resolve);
-        Scheduler.RepeatingTask unused = thread.every(PAUSE_MILLIS, this::resolve);
+        Scheduler.RepeatingTask _ = thread.every(PAUSE_MILLIS, this::resolve);
     }
 
     /** A name keeps its last addresses while it cannot be resolved. */

@@ -50,7 +50,7 @@ final class Router {
         balancer.add(link);
         describeTo(link);
         if (isStopping()) {
-            ChannelFuture unused = link.stop();
+            var _ = link.stop();
         }
     }
 
@@ -102,7 +102,7 @@ final class Router {
         }
         loop.meters().waiting.up();
         behind.add(client);
-        CompletableFuture<Void> unused = earlier.thenAccept(isAnswered -> PortCall.execute(loop.executor(), () -> {
+        CompletableFuture<Void> _ = earlier.thenAccept(isAnswered -> PortCall.execute(loop.executor(), () -> {
             if (behind.remove(client)) {
                 if (isAnswered) {
                     client.earlierAttemptAnswered();

@@ -150,7 +150,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         }
         isAsking = true;
         long upTo = loop.nanoTime() - loop.formats().silentSearchNanos();
-        CompletionStage<Void> unused = peers.haveReported(name)
+        CompletionStage<Void> _ = peers.haveReported(name)
                 .thenAccept(haveAll -> run(() -> {
                     isAsking = false;
                     if (haveAll) {
@@ -437,7 +437,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     private void beginAgain() {
         FilterSession started = new FilterSession(name, loop, this);
         next = started;
-        CompletionStage<Void> unused = session.write(List.of()).whenComplete((stored, fault) -> {
+        CompletionStage<Void> _ = session.write(List.of()).whenComplete((stored, fault) -> {
             if (fault == null) {
                 started.start(); // ends the present one
             } else { // another gateway has the group

@@ -75,7 +75,7 @@ final class GroupPeers {
                         .toCompletableFuture());
             }
         }
-        CompletionStage<Void> unused = Stages.all(answers)
+        CompletionStage<Void> _ = Stages.all(answers)
                 .thenRun(() ->
                         found.complete(new SearchResult(null, answers.stream().anyMatch(CompletableFuture::join))));
         return found;

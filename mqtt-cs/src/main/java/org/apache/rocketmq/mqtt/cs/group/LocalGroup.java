@@ -141,7 +141,7 @@ public final class LocalGroup implements SharedGroup {
         searching = true;
         asking = true;
         mustSearchAgain = false;
-        CompletionStage<Void> unused = peers.findHolder(name)
+        CompletionStage<Void> _ = peers.findHolder(name)
                 .thenAccept(found -> run(() -> {
                     asking = false;
                     boolean isNeeded = !closed && !members.isEmpty();

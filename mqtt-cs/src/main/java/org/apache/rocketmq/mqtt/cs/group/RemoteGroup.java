@@ -187,7 +187,7 @@ final class RemoteGroup implements GroupConnection {
 
     /** @param then called if the answer is YES */
     private void ask(GroupCall call, Runnable then) {
-        CompletionStage<Void> unused = peers.ask(node, call).handle((answer, fault) -> {
+        CompletionStage<Void> _ = peers.ask(node, call).handle((answer, fault) -> {
             run(() -> {
                 syncing &= !(call instanceof GroupCall.Members);
                 if (fault != null || answer == GroupAnswer.NO) {

@@ -93,7 +93,7 @@ final class RemoteMembers {
         @Override
         public void stopped() {
             // Needs no answer: it is repeated for each list of members.
-            CompletionStage<GroupAnswer> unused = peers.ask(node, new GroupCall.Give(name, known.number(), List.of()));
+            var _ = peers.ask(node, new GroupCall.Give(name, known.number(), List.of()));
         }
 
         @Override
@@ -113,7 +113,7 @@ final class RemoteMembers {
 
         /** @param sent bytes of messages in the call */
         private void send(GroupCall call, int sent) {
-            CompletionStage<Void> unused = peers.ask(node, call).handle((answer, fault) -> {
+            CompletionStage<Void> _ = peers.ask(node, call).handle((answer, fault) -> {
                 peers.arrived(node, sent);
                 // The member may not have got the messages, and would then never answer them. So it leaves, and other
                 // members get them. If its gateway is still there, the next list names the member again.
@@ -274,7 +274,7 @@ final class RemoteMembers {
     private void ask(String node, Gateway gateway) {
         gateway.isAsked = true;
         long heardAt = gateway.heardAt;
-        CompletionStage<GroupAnswer> unused = peers.ask(node, GroupCall.Give.check(name))
+        CompletionStage<GroupAnswer> _ = peers.ask(node, GroupCall.Give.check(name))
                 .whenCompleteAsync(
                         (answer, fault) -> {
                             gateway.isAsked = false;

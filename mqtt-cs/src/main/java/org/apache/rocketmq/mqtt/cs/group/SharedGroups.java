@@ -111,7 +111,7 @@ public final class SharedGroups {
             } else if (entry.uses > 1) {
                 return new Entry(group, entry.uses - 1);
             }
-            CompletionStage<Void> unused = group.close();
+            var _ = group.close();
             return null;
         });
     }

@@ -146,7 +146,7 @@ public final class SharedRate {
     }
 
     void countRequest(int amount) {
-        CompletionStage<Void> unused = requests.take(amount);
+        var _ = requests.take(amount);
     }
 
     private boolean arrive(int amount) {

@@ -72,7 +72,7 @@ final class StoreLatency implements MessageStore {
         }
 
         CompletionStage<Void> of(CompletionStage<Void> storing) {
-            CompletionStage<Void> unused = storing.whenComplete((stored, fault) -> {
+            CompletionStage<Void> _ = storing.whenComplete((stored, fault) -> {
                 latency = clock.getAsLong() - startedAt;
                 ended = true;
             });

@@ -105,7 +105,7 @@ public final class TenantRates {
     private void scheduleRound() {
         if (!hasTimer && !booked.isEmpty()) {
             hasTimer = true;
-            Future<?> unused = host.after(ROUND, this::endRound);
+            Future<?> _ = host.after(ROUND, this::endRound);
         }
     }
 
@@ -131,7 +131,7 @@ public final class TenantRates {
             asked.forEach(due::remove);
         }
         List<Demand> demands = asked.stream().map(SharedRate::demand).toList();
-        CompletionStage<List<Long>> unused = Stages.invoke(() -> quotas.share(demands))
+        CompletionStage<List<Long>> _ = Stages.invoke(() -> quotas.share(demands))
                 .whenComplete((shares, fault) -> {
                     if (fault == null) {
                         IntStream.range(0, asked.size())

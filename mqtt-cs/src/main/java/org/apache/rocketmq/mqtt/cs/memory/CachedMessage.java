@@ -96,7 +96,7 @@ public final class CachedMessage {
     }
 
     private void read(EventExecutor loop, BooleanSupplier isWanted, Runnable then, int failures) {
-        CompletionStage<?> unused = readOnce(loop)
+        CompletionStage<?> _ = readOnce(loop)
                 .whenComplete((done, fault) -> PortCall.execute(loop, () -> {
                     if (fault == null || !isWanted.getAsBoolean()) {
                         then.run();

@@ -303,7 +303,7 @@ public final class ClientOutput extends ChannelOutboundHandlerAdapter {
 
     @Override
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
-        boolean unused = writeWhile(() -> backlog.isEmpty() && channel.unsafe().outboundBuffer() != null);
+        boolean _ = writeWhile(() -> backlog.isEmpty() && channel.unsafe().outboundBuffer() != null);
         discard();
         ctx.close(promise);
     }

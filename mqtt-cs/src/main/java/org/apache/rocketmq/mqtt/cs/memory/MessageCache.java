@@ -109,7 +109,7 @@ public final class MessageCache {
 
     private CachedPayload cache(Payload payload) {
         if (payload.size() < MemoryBudget.MIN_ALLOWANCE) {
-            return new CachedPayload(payload, budget, unused -> {});
+            return new CachedPayload(payload, budget, _ -> {});
         }
         long key = fingerprint(payload);
         CachedPayload known = shared.get(key);

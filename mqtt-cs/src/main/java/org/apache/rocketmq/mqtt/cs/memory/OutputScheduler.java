@@ -57,7 +57,7 @@ public final class OutputScheduler {
         if (!isScheduled && !loop.isShuttingDown()) {
             isScheduled = true;
             waitsSinceNanos = loop.ticker().nanoTime();
-            Future<?> unused = loop.schedule(this::run, 0, TimeUnit.NANOSECONDS);
+            Future<?> _ = loop.schedule(this::run, 0, TimeUnit.NANOSECONDS);
         }
     }
 

@@ -114,8 +114,7 @@ public final class PeerConnections implements Peers, AutoCloseable {
         LOG.info("peer={} listens on {}, address for other gateways: {}", self, local, advertised);
         if (tls != null) {
             long every = tls.identity.refreshMillis();
-            Future<?> unused =
-                    resolver.scheduleWithFixedDelay(tls.identity::refresh, every, every, TimeUnit.MILLISECONDS);
+            Future<?> _ = resolver.scheduleWithFixedDelay(tls.identity::refresh, every, every, TimeUnit.MILLISECONDS);
         }
         return advertised.toString();
     }

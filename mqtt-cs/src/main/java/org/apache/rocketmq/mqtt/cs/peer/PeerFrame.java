@@ -64,31 +64,28 @@ sealed interface PeerFrame {
     /** The caller releases the buffer. */
     default ByteBuf encode(ByteBufAllocator allocator) {
         ByteBuf out = allocator.buffer(64).writeInt(0);
-        if (this instanceof Hello hello) {
-            out.writeByte(1).writeInt(MAGIC).writeByte(hello.version);
-            name(out, hello.caller);
-            name(out, hello.called);
-            out.writeBytes(hello.nonce.bytes());
-        } else if (this instanceof Challenge challenge) {
-            out.writeByte(2).writeBytes(challenge.nonce.bytes());
-        } else if (this instanceof Proof proof) {
-            out.writeByte(3).writeBytes(proof.proof.bytes());
-        } else if (this instanceof Welcome welcome) {
-            out.writeByte(4).writeBytes(welcome.proof.bytes());
-        } else if (this instanceof Refused refused) {
-            out.writeByte(5).writeByte(REFUSALS.indexOf(refused.reason) + 1);
-        } else if (this instanceof Request request) {
-            out.writeByte(6).writeByte(request.service).writeLong(request.number);
-            out.writeBytes(request.payload.bytes());
-        } else if (this instanceof Answer answer) {
-            out.writeByte(7).writeByte(answer.ok ? 1 : 0).writeLong(answer.number);
-            out.writeBytes(answer.payload.bytes());
-        } else if (this instanceof Ping) {
-            out.writeByte(8);
-        } else if (this instanceof Pong) {
-            out.writeByte(9);
-        } else {
-            throw new IllegalArgumentException(this + " cannot be sent");
+        switch (this) {
+            case Hello hello -> {
+                out.writeByte(1).writeInt(MAGIC).writeByte(hello.version);
+                name(out, hello.caller);
+                name(out, hello.called);
+                out.writeBytes(hello.nonce.bytes());
+            }
+            case Challenge challenge -> out.writeByte(2).writeBytes(challenge.nonce.bytes());
+            case Proof proof -> out.writeByte(3).writeBytes(proof.proof.bytes());
+            case Welcome welcome -> out.writeByte(4).writeBytes(welcome.proof.bytes());
+            case Refused refused -> out.writeByte(5).writeByte(REFUSALS.indexOf(refused.reason) + 1);
+            case Request request -> {
+                out.writeByte(6).writeByte(request.service).writeLong(request.number);
+                out.writeBytes(request.payload.bytes());
+            }
+            case Answer answer -> {
+                out.writeByte(7).writeByte(answer.ok ? 1 : 0).writeLong(answer.number);
+                out.writeBytes(answer.payload.bytes());
+            }
+            case Ping _ -> out.writeByte(8);
+            case Pong _ -> out.writeByte(9);
+            default -> throw new IllegalArgumentException(this + " cannot be sent");
         }
         return out.setInt(0, out.readableBytes() - 4);
     }

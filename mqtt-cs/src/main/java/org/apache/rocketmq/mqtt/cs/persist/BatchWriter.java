@@ -148,7 +148,7 @@ final class BatchWriter implements SessionWriter {
 
     @Override
     public void flush(Runnable onStored) {
-        CompletionStage<Void> unused = flush().thenRun(() -> PortCall.run(onStored, owner));
+        CompletionStage<Void> _ = flush().thenRun(() -> PortCall.run(onStored, owner));
     }
 
     @Override

@@ -42,31 +42,29 @@ final class ChangeBatch {
     private record RetainedChange(List<SessionChange> changes, boolean isUnknownToStore) {}
 
     void add(SessionChange change) {
-        if (change instanceof SessionChange.Sent message) {
-            int packetId = message.delivery().packetId();
-            // If this batch has the end of an earlier message with the same packet id, the store still has that
-            // message. The packet id must then be written, or the client would get the earlier message again.
-            // (ChangeBatchTest#writesTheEndOfAMessageThatTheStoreHas)
-            if (!sent.containsKey(packetId)) {
-                unknownToStore.add(packetId);
+        switch (change) {
+            case SessionChange.Sent message -> {
+                int packetId = message.delivery().packetId();
+                // If this batch has the end of an earlier message with the same packet id, the store still has that
+                // message. The packet id must then be written, or the client would get the earlier message again.
+                // (ChangeBatchTest#writesTheEndOfAMessageThatTheStoreHas)
+                if (!sent.containsKey(packetId)) {
+                    unknownToStore.add(packetId);
+                }
+                addSent(packetId, change);
             }
-            addSent(packetId, change);
-        } else if (change instanceof SessionChange.Taken message) {
-            addSent(message.delivery().packetId(), change);
-        } else if (change instanceof SessionChange.Released message) {
-            addSent(message.packetId(), change);
-        } else if (change instanceof SessionChange.Completed message) {
-            if (unknownToStore.remove(message.packetId())) {
-                sent.remove(message.packetId());
-            } else {
-                addSent(message.packetId(), change);
+            case SessionChange.Taken message -> addSent(message.delivery().packetId(), change);
+            case SessionChange.Released message -> addSent(message.packetId(), change);
+            case SessionChange.Completed message -> {
+                if (unknownToStore.remove(message.packetId())) {
+                    sent.remove(message.packetId());
+                } else {
+                    addSent(message.packetId(), change);
+                }
             }
-        } else if (change instanceof SessionChange.Received message) {
-            received.put(message.packetId(), change);
-        } else if (change instanceof SessionChange.Forgotten message) {
-            received.put(message.packetId(), change);
-        } else {
-            addQueue(change);
+            case SessionChange.Received message -> received.put(message.packetId(), change);
+            case SessionChange.Forgotten message -> received.put(message.packetId(), change);
+            default -> addQueue(change);
         }
     }
 

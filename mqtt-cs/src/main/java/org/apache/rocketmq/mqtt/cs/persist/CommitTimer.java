@@ -2,9 +2,9 @@
 package org.apache.rocketmq.mqtt.cs.persist;
 
 import io.netty.util.concurrent.EventExecutor;
-import java.util.Collections;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;

@@ -78,7 +78,7 @@ public final class UnwrittenChanges {
             return answered; // it has no changes to pass on, so no question waits for it
         }
         CompletableFuture<Void> all = requested.merge(client, answered, CompletableFuture::allOf);
-        CompletionStage<Void> unused = all.whenComplete((done, fault) -> requested.remove(client, all));
+        CompletionStage<Void> _ = all.whenComplete((done, fault) -> requested.remove(client, all));
         return answered;
     }
 

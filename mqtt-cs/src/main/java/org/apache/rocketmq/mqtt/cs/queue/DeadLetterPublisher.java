@@ -178,7 +178,7 @@ final class DeadLetterPublisher {
 
     /** The task finds the failures in the stages. */
     private void afterAll(List<? extends CompletionStage<?>> stages, Runnable task) {
-        CompletionStage<Void> unused =
+        CompletionStage<Void> _ =
                 Stages.all(stages).whenComplete((done, fault) -> PortCall.execute(loop.executor(), task));
     }
 

@@ -39,7 +39,7 @@ record DeadLetters(GroupName queue, GroupServices loop) {
      */
     void store(
             Supplier<CompletionStage<Optional<Message>>> read, String reason, BooleanSupplier isWanted, Runnable then) {
-        CompletionStage<?> unused = Retry.on(loop.executor(), RETRIES)
+        CompletionStage<?> _ = Retry.on(loop.executor(), RETRIES)
                 .asLongAs(isWanted)
                 .run(failures -> read.get()
                         .thenCompose(found -> found.isEmpty()

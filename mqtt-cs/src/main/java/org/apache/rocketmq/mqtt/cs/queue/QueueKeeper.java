@@ -80,7 +80,7 @@ public final class QueueKeeper {
         isSearching = true;
         secondsLeft = SEARCH_SECONDS;
         Map<ClientId, Long> found = new HashMap<>();
-        CompletionStage<Void> unused = Stages.invoke(() -> search(null, found))
+        CompletionStage<Void> _ = Stages.invoke(() -> search(null, found))
                 .whenCompleteAsync(
                         (done, fault) -> {
                             isSearching = false;
@@ -136,7 +136,7 @@ public final class QueueKeeper {
         }
         QueueMember member = new QueueMember(
                 groups, loop, Objects.requireNonNull(QueueIds.nameOf(id)), QueueMember.Role.forRequests(id));
-        CompletionStage<?> unused = member.ask(new QueueRequest.Inspect()).whenComplete((answer, fault) -> {
+        CompletionStage<?> _ = member.ask(new QueueRequest.Inspect()).whenComplete((answer, fault) -> {
             opening.remove(id);
             if (fault != null) {
                 LOG.debug("group={} is opened again at the next search", id, fault);

@@ -177,7 +177,7 @@ public final class QueueMember implements GroupMember {
             return askFor(inTime(next)).whenComplete((got, fault) -> {
                 wanted = null;
                 if (!next.cancel(false) && (got == null || got.message == null)) { // an earlier holder has given one
-                    CompletionStage<Void> unused = next.thenAccept(this::giveBack);
+                    CompletionStage<Void> _ = next.thenAccept(this::giveBack);
                 }
             });
         });
@@ -201,7 +201,7 @@ public final class QueueMember implements GroupMember {
     private CompletionStage<Void> waitFor(CompletableFuture<GroupMessage> next) {
         CompletableFuture<Void> over = new CompletableFuture<>();
         Future<?> timer = loop.executor().schedule(() -> over.complete(null), READ_SECONDS, TimeUnit.SECONDS);
-        CompletionStage<?> unused = next.whenComplete((message, fault) -> over.complete(null));
+        CompletionStage<?> _ = next.whenComplete((message, fault) -> over.complete(null));
         return over.thenRun(() -> timer.cancel(false));
     }
 
@@ -218,7 +218,7 @@ public final class QueueMember implements GroupMember {
     private CompletionStage<QueueAnswer> send(QueueRequest request) {
         CompletableFuture<QueueAnswer> result = inTime(new CompletableFuture<>());
         long number = ++requests;
-        CompletionStage<Void> unused = joined.thenRun(() -> attempt(number, request, result));
+        CompletionStage<Void> _ = joined.thenRun(() -> attempt(number, request, result));
         return result;
     }
 
@@ -226,7 +226,7 @@ public final class QueueMember implements GroupMember {
         if (result.isDone()) {
             return;
         }
-        CompletionStage<?> unused = QueueGroup.ask(group, this, number, request)
+        CompletionStage<?> _ = QueueGroup.ask(group, this, number, request)
                 .whenCompleteAsync(
                         (answer, fault) -> {
                             if (fault == null && answer.result() != QueueAnswer.Result.AGAIN) {
@@ -261,7 +261,7 @@ public final class QueueMember implements GroupMember {
         Runnable giveUp = () -> result.completeExceptionally(new GatewayException(
                 Category.RETRY, "the queue did not answer in " + PATIENCE_SECONDS + " s (expected: try again)"));
         Future<?> timer = loop.executor().schedule(giveUp, PATIENCE_SECONDS, TimeUnit.SECONDS);
-        CompletionStage<?> unused = result.whenComplete((value, fault) -> timer.cancel(false));
+        CompletionStage<?> _ = result.whenComplete((value, fault) -> timer.cancel(false));
         return result;
     }
 

@@ -142,7 +142,7 @@ public final class QueueRequests implements GroupRules {
 
     private void inOrder(Supplier<CompletionStage<Void>> step) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        CompletionStage<Void> unused = last.thenRunAsync(
+        CompletionStage<Void> _ = last.thenRunAsync(
                 () -> {
                     if (!isClosed) {
                         session.call(step, done::complete);

@@ -14,7 +14,6 @@ import org.apache.rocketmq.mqtt.common.internal.access.BanRules;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.SessionRoutes;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
@@ -85,7 +84,7 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
 
     /** Builds the codecs of tickets, which would otherwise hold up the event loops during the first moves. */
     public static void prepare(Host host) {
-        Payload unused = Ticket.sealOf(Ticket.newNonce(host));
+        var _ = Ticket.sealOf(Ticket.newNonce(host));
     }
 
     @Override

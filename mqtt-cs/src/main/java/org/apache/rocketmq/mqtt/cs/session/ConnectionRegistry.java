@@ -185,7 +185,7 @@ public final class ConnectionRegistry {
 
     void arrives(ClientId client, CompletionStage<Void> arrived) {
         arrivals.put(client, arrived);
-        CompletionStage<Void> unused = arrived.thenRun(() -> arrivals.remove(client, arrived));
+        CompletionStage<Void> _ = arrived.thenRun(() -> arrivals.remove(client, arrived));
     }
 
     /**
@@ -250,8 +250,7 @@ public final class ConnectionRegistry {
             slot.requestedAt = host.nanos();
         } while (previous == null ? slots.putIfAbsent(client, slot) != null : !slots.replace(client, previous, slot));
         clients.addAndGet(clientsIn(slot) - clientsIn(previous));
-        CompletionStage<Void> unused =
-                takeOver(previous, claim, new Successor("", previous == null ? "" : slot.address()), true);
+        var _ = takeOver(previous, claim, new Successor("", previous == null ? "" : slot.address()), true);
         refuseOlder(claim);
         // Another gateway may have asked for a takeover while this claim was under way, and found no slot to close.
         // That request notes its epoch and then looks for a slot; we add the slot and then look for an epoch. So at
@@ -272,7 +271,7 @@ public final class ConnectionRegistry {
         // slot, to wait for them. (ConnectionRegistryTest#knowsEachClosedConnectionUntilItsLastMessageIsStored)
         if (!last.toCompletableFuture().isDone()) {
             storing.put(slot.claim, slot);
-            CompletionStage<Void> unused = last.thenRun(() -> storing.remove(slot.claim));
+            CompletionStage<Void> _ = last.thenRun(() -> storing.remove(slot.claim));
         }
         Runnable forget = () -> {
             // A later connection may have replaced the slot already.
@@ -318,8 +317,7 @@ public final class ConnectionRegistry {
 
     /** Disconnects a client that is connected to another node now. */
     void disconnect(ClientId client, String node) {
-        CompletionStage<Void> unused =
-                takeOver(slots.get(client), new Claim(client, Long.MAX_VALUE), new Successor(node, ""), false);
+        var _ = takeOver(slots.get(client), new Claim(client, Long.MAX_VALUE), new Successor(node, ""), false);
     }
 
     /** Tells the connections before a claim of their successor, and closes the open one. Completes when it is closed. */

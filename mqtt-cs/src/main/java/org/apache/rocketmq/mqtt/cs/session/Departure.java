@@ -216,7 +216,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
         if (now() - begunAt > longestNanos()) {
             giveUp(step.obstacle);
         } else {
-            Future<?> unused = handler.schedule(inThisAttempt(this::checkRegularly), CHECK_INTERVAL);
+            Future<?> _ = handler.schedule(inThisAttempt(this::checkRegularly), CHECK_INTERVAL);
         }
     }
 

@@ -69,7 +69,7 @@ final class DrainedWill {
                 LEASE_CHECK_MILLIS,
                 LEASE_CHECK_MILLIS,
                 TimeUnit.MILLISECONDS);
-        CompletionStage<Void> unused = will.stored.thenRunAsync(
+        CompletionStage<Void> _ = will.stored.thenRunAsync(
                 () -> {
                     timer.cancel(false);
                     will.stopWaiting(close);

@@ -43,7 +43,7 @@ final class DueWillQueue {
     private void plan() {
         if (!isPlanned && !waiting.isEmpty() && !loop.isShuttingDown()) { // otherwise another node gets the wills
             isPlanned = true;
-            Future<?> unused = loop.schedule(this::publishSome, 0, TimeUnit.NANOSECONDS);
+            Future<?> _ = loop.schedule(this::publishSome, 0, TimeUnit.NANOSECONDS);
         }
     }
 

@@ -41,7 +41,7 @@ final class FirstAnswers {
         }
         held.add(packet);
         if (packet instanceof OutgoingPacket.PingResp) {
-            Future<?> unused = connection.schedule(
+            Future<?> _ = connection.schedule(
                     () -> {
                         if (held.remove(packet)) {
                             write.accept(packet);

@@ -62,7 +62,7 @@ final class NodeEvents {
     /** Reports a disconnect when the gateway of the next connection has told its address. */
     void addWithAddress(ClientEvent event, String gateway) {
         Disconnected change = (Disconnected) event.change();
-        CompletionStage<Void> unused = addresses
+        CompletionStage<Void> _ = addresses
                 .find(event.client(), gateway)
                 .thenAccept(address -> events.add(new ClientEvent(
                         event.client(),

@@ -5,7 +5,6 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.collect.SlimQueue;
@@ -229,18 +228,16 @@ final class PacketOrder {
     }
 
     private boolean awaitEarlier(Packet packet) {
-        if (packet instanceof Packet.Publish publish) {
-            return awaitBeforePublish(publish);
-        } else if (packet instanceof Packet.Subscribe subscribe) {
-            return awaitBeforeSubscribe(subscribe);
-        } else if (packet instanceof Packet.Unsubscribe unsubscribe) {
-            return awaitBeforeUnsubscribe(unsubscribe);
-        } else if (packet instanceof Packet.Ack pubRel) {
-            // A client may send PUBREL without waiting for PUBREC. The PUBREL would free the packet id of a message
-            // that is not stored yet. (PacketOrderTest#aPubrelBehindItsPublishIsAnsweredAfterIt)
-            return !session.publishes.isStoring() || !session.publishes.awaitsPubRec(pubRel.packetId());
-        }
-        return !isChangingSubscriptions();
+        return switch (packet) {
+            case Packet.Publish publish -> awaitBeforePublish(publish);
+            case Packet.Subscribe subscribe -> awaitBeforeSubscribe(subscribe);
+            case Packet.Unsubscribe unsubscribe -> awaitBeforeUnsubscribe(unsubscribe);
+            case Packet.Ack pubRel ->
+                // A client may send PUBREL without waiting for PUBREC. The PUBREL would free the packet id of a message
+                // that is not stored yet. (PacketOrderTest#aPubrelBehindItsPublishIsAnsweredAfterIt)
+                !session.publishes.isStoring() || !session.publishes.awaitsPubRec(pubRel.packetId());
+            default -> !isChangingSubscriptions();
+        };
     }
 
     private boolean awaitEarlier(Ending kind) {
@@ -341,7 +338,7 @@ final class PacketOrder {
         // A SUBSCRIBE has a deadline of its own. This gives one to the UNSUBSCRIBE, which would otherwise wait for
         // ever. (PacketOrderTest#aChangeOfASubscriptionClosesTheConnectionIfEarlierMessagesCannotBeRecorded)
         if (packetOf(next) instanceof Packet.Unsubscribe && session.delivery.awaitsRecord()) {
-            CompletionStage<Void> unused = session.unsubscribes().flushOrClose();
+            var _ = session.unsubscribes().flushOrClose();
         }
         return true;
     }

@@ -148,7 +148,7 @@ final class PublishRateLimiter {
             node.permissions().throttled(ThrottleReason.TENANT, client, "quota " + kind.tag());
             keepClientAlive();
             // Never at once, since the packet that has caused the pause must be handled before the next.
-            CompletionStage<Void> unused = pause.thenRun(() -> PortCall.execute(
+            CompletionStage<Void> _ = pause.thenRun(() -> PortCall.execute(
                     owner.executor(),
                     () -> PortCall.run(
                             () -> {

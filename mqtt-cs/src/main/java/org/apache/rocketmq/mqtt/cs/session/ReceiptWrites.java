@@ -38,7 +38,7 @@ final class ReceiptWrites implements ReceiptReporter.Sink {
         }
         unfinished.incrementAndGet();
 
-        CompletionStage<Void> unused = node.pendingWrites()
+        CompletionStage<Void> _ = node.pendingWrites()
                 .add(
                         "receipt of " + client,
                         () -> Retry.on(loop, new Backoff(200, 1_000))

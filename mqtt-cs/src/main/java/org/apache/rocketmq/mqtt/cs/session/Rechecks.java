@@ -110,8 +110,7 @@ public final class Rechecks implements AccessChanges {
             connection.end(EndRequest.DISMISSED_WITHOUT_WILL);
             return;
         }
-        CompletionStage<Void> unused =
-                ifRevoked(person, connection.executor(), () -> connection.end(EndRequest.REVOKED));
+        CompletionStage<Void> _ = ifRevoked(person, connection.executor(), () -> connection.end(EndRequest.REVOKED));
     }
 
     /** The reason string of a DISCONNECT. The end of a tenant dismisses its clients, as an operator does. */
@@ -167,7 +166,7 @@ public final class Rechecks implements AccessChanges {
         while (byLogin.hasNext() && lookups.size() < LOOKUPS_AT_ONCE) {
             List<Surveyed> alike = byLogin.next();
             lookups.add(ifRevoked(alike.get(0).view().person(), alike.get(0).loop(), () -> {
-                CompletionStage<?> unused = tell(alike, EndRequest.REVOKED);
+                var _ = tell(alike, EndRequest.REVOKED);
             }));
         }
         return lookups.isEmpty()
@@ -195,7 +194,7 @@ public final class Rechecks implements AccessChanges {
             } else {
                 waiting.set(0, user -> true);
             }
-            CompletionStage<Void> unused = visits.send();
+            var _ = visits.send();
         }
 
         private synchronized CompletionStage<Void> next() {

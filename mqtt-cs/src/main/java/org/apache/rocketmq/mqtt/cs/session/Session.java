@@ -252,7 +252,7 @@ final class Session {
         // A SUBSCRIBE may be waiting for the will: see awaitsWill. No request ends with the hold, so nothing else would
         // let that SUBSCRIBE go on. (WillOrderTest#aClientThatSubscribesAfterATakeoverDoesNotGetItsOldWill)
         if (hold != null) {
-            CompletionStage<Void> unused = hold.released.thenRun(() -> connection.execute(onFinished));
+            CompletionStage<Void> _ = hold.released.thenRun(() -> connection.execute(onFinished));
         }
         StartPoint now = queues.recentPoint();
         if (!writer.isStored()) {
@@ -342,7 +342,7 @@ final class Session {
     /** @param resent completes when the messages in flight are sent again */
     private CompletionStage<Void> afterBacklog(CompletionStage<Void> resent, Absence absence) {
         CompletableFuture<Void> sent = new CompletableFuture<>();
-        CompletionStage<Void> unused = resent.thenRun(() -> delivery.afterAbsence(
+        CompletionStage<Void> _ = resent.thenRun(() -> delivery.afterAbsence(
                 absence, () -> sent.complete(null), node.ports().nodes()::isLeaseSure, publishes::hasSentPubAck));
         return sent;
     }
@@ -699,7 +699,7 @@ final class Session {
             return;
         }
         CompletableFuture<List<SessionChange>> places = new CompletableFuture<>();
-        CompletionStage<Void> unused = node.pendingWrites()
+        CompletionStage<Void> _ = node.pendingWrites()
                 .add(
                         "last messages of " + client().id(),
                         () -> places.thenAccept(more -> then.accept(
@@ -723,7 +723,7 @@ final class Session {
         }
         LightQueues queues = node.ports().queues();
         long since = node.host().nanos();
-        CompletionStage<Void> unused = node.pendingWrites()
+        CompletionStage<Void> _ = node.pendingWrites()
                 .add(
                         "subscriptions of " + client().id(),
                         () -> node.host()

@@ -168,7 +168,7 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
         Takeovers takeovers = node.takeovers();
         CompletionStage<List<SessionChange>> inherited =
                 takeovers.inherited(claimed, takeovers.disconnectElsewhere(claimed, loop));
-        CompletionStage<Void> unused = node.registry().disconnectOlder(claim, "");
+        var _ = node.registry().disconnectOlder(claim, "");
         if (claimed.overtaken() != null) {
             node.wills().publishDue(claimed.overtaken(), loop);
         }

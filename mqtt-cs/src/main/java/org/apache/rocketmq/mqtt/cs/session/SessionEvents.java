@@ -82,7 +82,7 @@ final class SessionEvents {
             return;
         }
         ClientEvent event = event(new Disconnected(describeConnection(), reason.tag(), detail, successor));
-        Future<?> unused =
+        Future<?> _ =
                 connection.schedule(() -> node.events().addWithAddress(event, successor.gateway()), BEFORE_LOOKUP);
     }
 

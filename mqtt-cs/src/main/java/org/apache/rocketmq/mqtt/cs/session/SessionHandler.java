@@ -248,7 +248,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         session.start(owned, answer, backlogSent -> {
             if (backlogSent != null) {
                 firstAnswers = new FirstAnswers(this, this::write);
-                CompletionStage<Void> unused = backlogSent.thenRun(this::releaseAnswers);
+                CompletionStage<Void> _ = backlogSent.thenRun(this::releaseAnswers);
             }
             started(backlogSent != null);
         });

@@ -257,7 +257,7 @@ public final class SessionOwnership {
         if (asking == null) {
             task.run();
         } else {
-            CompletableFuture<Void> unused = asking.thenRun(() -> PortCall.execute(loop, task));
+            CompletableFuture<Void> _ = asking.thenRun(() -> PortCall.execute(loop, task));
         }
     }
 
@@ -383,7 +383,7 @@ public final class SessionOwnership {
         // will of the last connection to this claim alone, so we still publish or discard that will.
         // (DiscardedWillTest#theWillStaysDiscardedIfTheNextConnectionEndsBeforeItsConnack)
         if (ended || registered == null) {
-            CompletionStage<Void> unused =
+            CompletionStage<Void> _ =
                     publishWillOfLastConnection(claimed, othersClosed().thenCompose(closed -> elsewhere));
             // cancel() ran before the answer, and had no claim to release.
             // (MetadataOutageTest#refusesNewClientsAfterATimeoutAndReleasesLateClaims)
@@ -432,7 +432,7 @@ public final class SessionOwnership {
             // each time.
             DueWill overtaken = granted.claimed().overtaken();
             node.meters().holding.up();
-            CompletionStage<Void> unused = hold(own, Stages.all(earlier), overtaken == null ? will : overtaken.will())
+            CompletionStage<Void> _ = hold(own, Stages.all(earlier), overtaken == null ? will : overtaken.will())
                     .thenRun(node.meters().holding::down);
         }
     }
@@ -440,7 +440,7 @@ public final class SessionOwnership {
     /** Holds the next messages of the connection, behind those that are held already. */
     void holdMessagesUntil(CompletionStage<Void> earlier) {
         MessageHold before = slot().hold;
-        CompletionStage<Void> unused = before == null ? hold(slot(), earlier, null) : before.extend(earlier);
+        var _ = before == null ? hold(slot(), earlier, null) : before.extend(earlier);
     }
 
     private CompletionStage<Void> hold(ConnectionSlot own, CompletionStage<Void> earlier, @Nullable Will awaited) {
@@ -766,7 +766,7 @@ public final class SessionOwnership {
      * See {@code MoveObstaclesTest#anOperatorEndsASessionThatIsBeingParked}.
      */
     void endParked(Payload seal, DisconnectReason reason) {
-        CompletionStage<Void> unused = node.pendingWrites()
+        CompletionStage<Void> _ = node.pendingWrites()
                 .add(
                         "parked claim of " + client,
                         () -> Retry.on(loop, PAUSES)
@@ -777,7 +777,7 @@ public final class SessionOwnership {
     }
 
     private void endClaim(String what, Claim held, Supplier<CompletionStage<Void>> write) {
-        CompletionStage<Void> unused = node.pendingWrites()
+        CompletionStage<Void> _ = node.pendingWrites()
                 .add(what, () -> node.store().afterAdmissions(client, loop, write))
                 .whenComplete((done, fault) -> claimEnded(held));
     }

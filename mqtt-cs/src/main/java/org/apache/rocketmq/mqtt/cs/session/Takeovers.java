@@ -390,7 +390,7 @@ public final class Takeovers implements RouteListener {
                 loop,
                 SLOW_ANSWER,
                 () -> whenClaimIsKnown(retry, () -> unlessDone(done, loop, LONGEST_WAIT_FOR_CHANGES, giveUpChanges)));
-        CompletionStage<Payload> unused = retry.run(failures -> askToRelease(node, claimed.claim())
+        CompletionStage<Payload> _ = retry.run(failures -> askToRelease(node, claimed.claim())
                         .whenComplete((answer, fault) -> {
                             // The first failure may be a broken connection, which the next attempt mends.
                             // (TakeoverTest#asksAgainAfterABrokenConnection)
@@ -440,7 +440,7 @@ public final class Takeovers implements RouteListener {
      */
     private void whenClaimIsKnown(Retry retry, Runnable task) {
         if (sessions.announcesClaims()) {
-            CompletionStage<Void> unused =
+            CompletionStage<Void> _ =
                     retry.run(again -> sessions.claimsKnownToAll()).thenRun(task);
         }
     }
@@ -448,7 +448,7 @@ public final class Takeovers implements RouteListener {
     private static void unlessDone(CompletionStage<?> done, EventExecutor loop, Duration delay, Runnable task) {
         if (!loop.isShuttingDown()) {
             Future<?> timer = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
-            CompletionStage<?> unused = done.whenComplete((answer, fault) -> timer.cancel(false));
+            CompletionStage<?> _ = done.whenComplete((answer, fault) -> timer.cancel(false));
         }
     }
 

@@ -67,7 +67,7 @@ final class WillFence {
         // Without fencing, the client's next claim may have got the will just before the end of this claim, and its
         // gateway has yet to ask. So this node remembers the DISCONNECT beyond that end.
         // (WillFenceTest#remembersADisconnectBeyondTheEndOfItsClaimWithoutFencing)
-        CompletionStage<Void> unused = isFenced
+        CompletionStage<Void> _ = isFenced
                 ? stored.thenRun(forget)
                 : ended.thenRun(() -> {
                     Timers.after(loop, DISCARD_MEMORY.toMillis(), forget);
@@ -81,7 +81,7 @@ final class WillFence {
      */
     void claimEnded(Claim claim, EventExecutor loop) {
         if (isDiscarded(claim) && !store.isFencing()) {
-            CompletionStage<Void> unused = Retry.on(loop, pauses).run(failures -> store.discardDue(claim));
+            CompletionStage<Void> _ = Retry.on(loop, pauses).run(failures -> store.discardDue(claim));
         }
     }
 

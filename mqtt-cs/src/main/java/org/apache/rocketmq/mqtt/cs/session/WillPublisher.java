@@ -125,7 +125,7 @@ public final class WillPublisher {
     CompletionStage<Void> publishOvertaken(DueWill will, CompletionStage<Void> closed, EventExecutor loop) {
         CompletionStage<Boolean> isDue = closed.thenCompose(
                 done -> Retry.on(loop, PAUSES).run(failures -> fence.isDueAfterTakeover(will.claim())));
-        CompletionStage<Void> unused = publish(
+        CompletionStage<Void> _ = publish(
                 will,
                 () -> isDue.thenCompose(
                         here -> here ? storeAfterHeld(will, loop) : CompletableFuture.completedStage(false)),
@@ -180,7 +180,7 @@ public final class WillPublisher {
      */
     void publishDue(DueWill will, EventExecutor loop) {
         boolean isFirst = due.takeFirstAttempt(will);
-        CompletionStage<Void> unused = publish(
+        CompletionStage<Void> _ = publish(
                 will,
                 () -> store(
                         will,
@@ -206,10 +206,10 @@ public final class WillPublisher {
         addUnstored(will.claim().client(), own.isOwn.thenAccept(any -> {}));
         Publishing other = publishing.putIfAbsent(will.claim(), own);
         if (other != null) {
-            CompletionStage<Boolean> unused = other.isOwn.thenApply(own.isOwn::complete);
+            CompletionStage<Boolean> _ = other.isOwn.thenApply(own.isOwn::complete);
             return other.done;
         }
-        CompletionStage<Void> unused = pendingWrites
+        CompletionStage<Void> _ = pendingWrites
                 .add(
                         "will of " + will.claim().client(),
                         () -> Stages.invoke(storing)
@@ -231,7 +231,7 @@ public final class WillPublisher {
     private void addUnstored(ClientId client, CompletableFuture<Void> stored) {
         CompletableFuture<Void> all =
                 unstored.merge(client, stored, (earlier, later) -> CompletableFuture.allOf(earlier, later));
-        CompletionStage<Void> unused = all.whenComplete((done, fault) -> unstored.remove(client, all));
+        CompletionStage<Void> _ = all.whenComplete((done, fault) -> unstored.remove(client, all));
     }
 
     /**

@@ -37,14 +37,14 @@ public final class Transports implements AutoCloseable {
         }
         contexts.forEach((settings, context) -> {
             if (!settings.reload().isZero()) {
-                Scheduler.RepeatingTask unused = thread.every(settings.reload().toMillis(), context::reloadIfChanged);
+                Scheduler.RepeatingTask _ = thread.every(settings.reload().toMillis(), context::reloadIfChanged);
             }
         });
     }
 
     /** @throws GatewayException as the constructor does */
     public static void checkFiles(Host host, TlsSettings settings, Collection<Listener> listeners, Meters meters) {
-        TlsContext unused = load(host, settings, listeners, meters);
+        var _ = load(host, settings, listeners, meters);
     }
 
     private static TlsContext load(Host host, TlsSettings settings, Collection<Listener> listeners, Meters meters) {

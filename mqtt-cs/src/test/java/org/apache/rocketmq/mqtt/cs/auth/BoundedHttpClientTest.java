@@ -47,7 +47,7 @@ final class BoundedHttpClientTest {
 
     /** @param answers responses on each connection before it is closed after a further request */
     private void serve(int... answers) {
-        CompletableFuture<Void> unused = CompletableFuture.runAsync(() -> {
+        CompletableFuture<Void> _ = CompletableFuture.runAsync(() -> {
             try {
                 for (int most : answers) {
                     try (Socket connection = service.accept()) {

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
@@ -205,7 +204,7 @@ final class FileAuthenticatorTest {
 
         FileAuthenticator last = open(true);
         for (int guess = 0; guess < 100_000 && meters.discarded("password_queue_full") == 0; guess++) {
-            CompletionStage<Verdict> unused = last.authenticate(by("c", "bob", "wrong-" + guess));
+            var _ = last.authenticate(by("c", "bob", "wrong-" + guess));
         }
         assertThat(meters.discarded("password_queue_full")).isPositive();
     }
@@ -308,7 +307,7 @@ final class FileAuthenticatorTest {
         verdict(users, by("c", "alice", "secret"));
         int guess = 0;
         while (meters.discarded("password_queue_full") == 0) {
-            CompletionStage<Verdict> unused = users.authenticate(by("c", "alice", "wrong-" + guess++));
+            var _ = users.authenticate(by("c", "alice", "wrong-" + guess++));
         }
 
         assertThat(users.authenticate(by("c", "alice", "secret")).toCompletableFuture())

@@ -373,7 +373,7 @@ final class JwtAuthenticatorTest {
             Credentials shown = by("c", null, signed(JWSAlgorithm.ES256, EC, claims().build()));
             CompletableFuture<Void> held = new CompletableFuture<>();
             CompletableFuture<Void> holding = new CompletableFuture<>();
-            CompletionStage<?> unused = pool.submit(LoginAttempt.UNKNOWN, () -> {
+            CompletionStage<?> _ = pool.submit(LoginAttempt.UNKNOWN, () -> {
                 holding.complete(null);
                 held.join();
                 return CompletableFuture.completedStage(BAD);

@@ -12,7 +12,6 @@ import java.net.URI;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.state.Bridge;
@@ -64,7 +63,7 @@ final class SocketConnectionTest implements RemoteClient.Listener {
                 skipPacket(socket);
                 socket.getOutputStream().write(HexFormat.of().parseHex("2003000000"));
                 connected.get(30, TimeUnit.SECONDS);
-                CompletionStage<?> unused = connection.publish(
+                var _ = connection.publish(
                         new Message(new TopicName("a"), Payload.ofUtf8("1"), Qos.AT_LEAST_ONCE, false, null));
                 skipPacket(socket);
                 socket.getOutputStream().write(HexFormat.of().parseHex(lastPacket));

@@ -45,7 +45,7 @@ final class ReturningFleetTest {
 
     private void takeAllPermits() {
         fakes.claims.shut();
-        List<TestClient> unused = begin("early-", PERMITS);
+        var _ = begin("early-", PERMITS);
     }
 
     private void answerOldestClaim() {
@@ -207,7 +207,7 @@ final class ReturningFleetTest {
         fakes.logins.shut();
         TestClient leaving = begin("leaving");
         gateway.pass(Duration.ofMillis(60));
-        List<TestClient> unused = begin("device-", PERMITS);
+        var _ = begin("device-", PERMITS);
         fakes.claims.shut();
         IntStream.range(0, PERMITS).forEach(i -> fakes.logins.carryOut(1));
         gateway.run();
@@ -256,7 +256,7 @@ final class ReturningFleetTest {
     void silentClientsAndWaitingLoginsLetOthersIn() {
         IntStream.range(0, 2 * PERMITS).forEach(i -> gateway.open());
         fakes.logins.shut();
-        List<TestClient> unused = begin("checked-", PERMITS);
+        var _ = begin("checked-", PERMITS);
         TestClient next = begin("next");
         assertThat(fakes.logins.size()).isEqualTo(PERMITS);
 
@@ -271,7 +271,7 @@ final class ReturningFleetTest {
     void loginsThatEndTogetherStillWaitForPermits() {
         fakes.logins.shut();
         fakes.claims.shut();
-        List<TestClient> unused = begin("device-", 2 * PERMITS);
+        var _ = begin("device-", 2 * PERMITS);
         gateway.pass(Duration.ofMillis(60));
         gateway.pass(Duration.ofMillis(60));
 
@@ -311,7 +311,7 @@ final class ReturningFleetTest {
     void servesConnectedClientsMeanwhile() {
         TestClient connected = gateway.connect("connected");
         takeAllPermits();
-        List<TestClient> unused = begin("waiting-", 10);
+        var _ = begin("waiting-", 10);
 
         connected.subscribe("t", 0);
         connected.send(publish("t", "hello"));

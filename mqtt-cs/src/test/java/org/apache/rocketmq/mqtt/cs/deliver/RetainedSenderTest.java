@@ -87,7 +87,7 @@ final class RetainedSenderTest {
 
     private void retain(int count, Qos qos, int size) {
         for (int i = 0; i < count; i++) {
-            CompletionStage<Long> unused = store.put(
+            var _ = store.put(
                     new Message(new TopicName("t/" + i), Payload.of(new byte[size]), qos, true, null),
                     new RetainedStore.Origin.Backend(1, false));
         }

@@ -708,7 +708,7 @@ final class ScriptedSession implements AutoCloseable {
 
         @Override
         public void after(Runnable task) {
-            CompletionStage<Void> unused = sent.thenRun(task);
+            var _ = sent.thenRun(task);
         }
     }
 }

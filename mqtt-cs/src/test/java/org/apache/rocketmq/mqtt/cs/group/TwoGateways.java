@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -43,7 +42,7 @@ final class TwoGateways {
     void close() {
         run();
         // It may still expect members, and each gateway checks the stores of both.
-        CompletionStage<Void> unused = there.closeGroups();
+        var _ = there.closeGroups();
         here.close();
         there.close();
     }

@@ -45,7 +45,7 @@ final class StoreLatencyTest {
     /** Stores messages after each of several measurements. */
     private void send(int looks) {
         for (int i = 0; i < looks; i++) {
-            long unused = store.measure();
+            var _ = store.measure();
             for (int n = 0; n < 10; n++) {
                 CompletionStage<Void> one = store.append(MESSAGE);
                 CompletionStage<Void> other = store.appendOnce(MESSAGE, "k", false);
@@ -124,7 +124,7 @@ final class StoreLatencyTest {
         for (int i = 0; i < tenths; i++) {
             seen = store.measure();
             for (int n = 0; n < 10; n++) {
-                CompletionStage<Void> unused = store.append(MESSAGE);
+                var _ = store.append(MESSAGE);
                 if ((i + n) % 10 >= silent) {
                     asked.remove(asked.size() - 1).complete(null);
                 }
@@ -184,7 +184,7 @@ final class StoreLatencyTest {
         for (int i = 0; i < 600; i++) {
             assertThat(patient.measure()).isLessThan(60_000);
             for (int n = 0; n < 10 && i < 590; n++) {
-                CompletionStage<Void> unused = patient.append(MESSAGE);
+                var _ = patient.append(MESSAGE);
             }
             pass(100);
         }

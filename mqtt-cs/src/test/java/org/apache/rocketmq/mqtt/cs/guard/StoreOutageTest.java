@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -60,7 +59,7 @@ final class StoreOutageTest {
             publishers.forEach(publisher -> publisher.send(publish("a", "m" + sent, sent % 2, sent)));
         }
         for (int i = 0; i < 4; i++) {
-            CompletionStage<Void> unused = latency.append(PROBE);
+            var _ = latency.append(PROBE);
         }
         gateway.pass(TICK);
     }

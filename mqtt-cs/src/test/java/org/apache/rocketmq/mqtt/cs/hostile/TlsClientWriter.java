@@ -124,42 +124,32 @@ final class TlsClientWriter implements ClientWriter {
     private List<byte[]> damage(byte[] flight) {
         byte[] noise = new byte[1 + random.nextInt(NOISE_BYTES)];
         random.nextBytes(noise);
-        switch (random.nextInt(9)) {
-            case 0 -> {
-                return List.of(Arrays.copyOf(flight, random.nextInt(flight.length + 1)));
-            }
-            case 1 -> {
-                return List.of(flight, flight); // a repetition
-            }
-            case 2 -> {
-                return List.of(noise, flight);
-            }
-            case 3 -> {
-                return List.of(Bytes.pingReq(), flight); // not encrypted
-            }
-            case 4 -> {
-                return repeated(CHANGE_CIPHER_SPEC, flight);
-            }
-            case 5 -> {
-                return repeated(EMPTY_RECORD, flight);
-            }
-            case 6 -> {
-                return oneByOne(flight);
-            }
+        return switch (random.nextInt(9)) {
+            case 0 -> List.of(Arrays.copyOf(flight, random.nextInt(flight.length + 1)));
+            case 1 ->
+                // a repetition
+                List.of(flight, flight);
+            case 2 -> List.of(noise, flight);
+            case 3 ->
+                // not encrypted
+                List.of(Bytes.pingReq(), flight);
+            case 4 -> repeated(CHANGE_CIPHER_SPEC, flight);
+            case 5 -> repeated(EMPTY_RECORD, flight);
+            case 6 -> oneByOne(flight);
             case 7 -> {
                 if (flight.length > 4) {
                     flight[3] = (byte) random.nextInt(256); // the record's length
                     flight[4] = (byte) random.nextInt(256);
                 }
-                return List.of(flight);
+                yield List.of(flight);
             }
             default -> {
                 if (flight.length > 0) {
                     flight[random.nextInt(flight.length)] ^= (byte) (1 << random.nextInt(8));
                 }
-                return List.of(flight);
+                yield List.of(flight);
             }
-        }
+        };
     }
 
     private static List<byte[]> repeated(byte[] record, byte[] flight) {

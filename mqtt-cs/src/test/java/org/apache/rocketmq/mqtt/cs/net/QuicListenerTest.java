@@ -583,7 +583,7 @@ final class QuicListenerTest {
             public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
                 if (event instanceof Fault found) {
                     fault.complete(found);
-                    Future<?> unused = ctx.close();
+                    var _ = ctx.close();
                 }
             }
         });

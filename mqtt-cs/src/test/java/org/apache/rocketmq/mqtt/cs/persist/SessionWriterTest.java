@@ -236,7 +236,7 @@ final class SessionWriterTest {
         CompletableFuture<Void> answers = new CompletableFuture<>();
         SessionWriter writer = open(new PlugIn(metadata, answers));
         writer.add(new SessionChange.Moved(QUEUE, "b", 5));
-        CompletionStage<Void> unused = writer.flush();
+        var _ = writer.flush();
         channel.runPendingTasks();
 
         CompletionStage<Void> second = writer.flush();

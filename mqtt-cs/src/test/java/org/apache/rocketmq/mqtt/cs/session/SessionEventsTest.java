@@ -237,8 +237,7 @@ final class SessionEventsTest {
     }
 
     private void takeOverFromThere() {
-        CompletionStage<Payload> unused =
-                there.ask("here", Service.TAKEOVER, Takeovers.encode(new Claim(C, Long.MAX_VALUE)));
+        var _ = there.ask("here", Service.TAKEOVER, Takeovers.encode(new Claim(C, Long.MAX_VALUE)));
         here.run();
         here.pass(Duration.ofSeconds(1));
         fakes.metadata.nodeDied(); // forgets the claim, which only the other node could release

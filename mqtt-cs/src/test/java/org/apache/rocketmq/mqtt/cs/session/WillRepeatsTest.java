@@ -20,7 +20,7 @@ final class WillRepeatsTest {
     void aWillDoesNotWaitForAllThoseOfAnotherFirstLevel() {
         List<CompletableFuture<Void>> attempts = new ArrayList<>();
         for (int i = 0; i < 10 * WillRepeats.MOST; i++) {
-            CompletionStage<Void> unused = repeats.run("away", channel.eventLoop(), () -> {
+            CompletionStage<Void> _ = repeats.run("away", channel.eventLoop(), () -> {
                 CompletableFuture<Void> attempt = new CompletableFuture<>();
                 attempts.add(attempt);
                 return attempt;

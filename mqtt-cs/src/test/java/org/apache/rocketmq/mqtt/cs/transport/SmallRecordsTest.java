@@ -67,7 +67,7 @@ final class SmallRecordsTest {
         mqtt.pipeline().get(SmallRecords.class).useBatches();
         for (int i = 0; i < 7; i++) {
             ByteBuf packet = (i == 5 ? Unpooled.buffer() : Unpooled.directBuffer()).writeBytes(LARGE);
-            ChannelFuture unused = mqtt.pipeline().write(packet, mqtt.voidPromise());
+            var _ = mqtt.pipeline().write(packet, mqtt.voidPromise());
         }
         mqtt.flush();
 
@@ -92,7 +92,7 @@ final class SmallRecordsTest {
     /** Returns the sizes of the records, and checks their content. */
     private static List<Integer> records(EmbeddedChannel channel, List<byte[]> writes) {
         for (byte[] each : writes) {
-            ChannelFuture unused = channel.pipeline().write(Unpooled.wrappedBuffer(each), channel.voidPromise());
+            var _ = channel.pipeline().write(Unpooled.wrappedBuffer(each), channel.voidPromise());
         }
         channel.flush();
         List<Integer> sizes = new ArrayList<>();

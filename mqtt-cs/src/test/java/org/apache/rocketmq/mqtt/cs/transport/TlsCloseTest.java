@@ -64,7 +64,7 @@ final class TlsCloseTest {
             pass(gateway, client);
         }
         gateway.isFull = true;
-        var unused = gateway.writeAndFlush(Unpooled.copiedBuffer("last", UTF_8));
+        var _ = gateway.writeAndFlush(Unpooled.copiedBuffer("last", UTF_8));
     }
 
     @AfterEach

@@ -45,7 +45,7 @@ final class CheckpointSaver {
     void save() {
         if (!assignment.isOver() && !saving) {
             saving = true;
-            CompletionStage<Void> unused = saveNow().thenAccept(done -> saving = false);
+            CompletionStage<Void> _ = saveNow().thenAccept(done -> saving = false);
         }
     }
 

@@ -147,7 +147,7 @@ final class MergingReader {
                 new CompletableFuture<>());
         inTurn(() -> {
             if (change != null) {
-                CompletionStage<Boolean> unused = next.done.thenApply(change.done::complete);
+                CompletionStage<Boolean> _ = next.done.thenApply(change.done::complete);
             }
             change = next;
         });
@@ -199,7 +199,7 @@ final class MergingReader {
         if (!isWaitingForHandler) {
             isWaitingForHandler = true;
             if (waitsForHandler > 0) { // its lookup may have failed
-                CompletionStage<Void> unused = context.readers().refresh.apply(topic);
+                var _ = context.readers().refresh.apply(topic);
             }
             context.scheduler()
                     .after(RETRIES.pauseMillis(waitsForHandler++), () -> inTurn(() -> isWaitingForHandler = false));
@@ -512,7 +512,7 @@ final class MergingReader {
         isFinishing = true;
         lastEndNanos = broker.host().nanos();
         long[] behind = batch.at.taken;
-        CompletionStage<Void> unused = Stages.invoke(() -> {
+        CompletionStage<Void> _ = Stages.invoke(() -> {
                     batch.at.handler.endOfBatch();
                     return Stages.all(batch.handled);
                 })

@@ -237,7 +237,7 @@ final class QueueDispatcher implements QueueHandler {
             // is added after all. Until then the checkpoint stays before the repeat, or a crash would lose both
             // (QueueDispatcherTest#keepsARepeatUntilItsFirstSendAtAnotherBrokerIsAdded).
             unsafeRepeats.incrementAndGet();
-            CompletionStage<Void> unused = original.done()
+            CompletionStage<Void> _ = original.done()
                     .exceptionallyCompose(fault -> copy(dispatch))
                     .thenRun(unsafeRepeats::decrementAndGet);
             return add(handler, stored, message, Set.of(), again);
@@ -329,7 +329,7 @@ final class QueueDispatcher implements QueueHandler {
         if (batch == null || batch.awaited.isDone()) {
             return false;
         }
-        CompletionStage<Void> unused = batch.awaited.thenRun(onHurry);
+        var _ = batch.awaited.thenRun(onHurry);
         return true;
     }
 

@@ -42,7 +42,7 @@ final class SharedReaders {
         Shared shared = readers.computeIfAbsent(
                 queues, first -> new Shared(new MergingReader(queues, context), new ArrayList<>(2)));
         shared.jobs.add(job);
-        CompletionStage<Void> unused = shared.reader.assign(shared.jobs);
+        var _ = shared.reader.assign(shared.jobs);
     }
 
     /** See {@link MergingReader#assign}. */

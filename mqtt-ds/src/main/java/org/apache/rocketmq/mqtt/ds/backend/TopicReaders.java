@@ -177,7 +177,7 @@ final class TopicReaders {
 
         /** Looks up the topic's queues: starts readers for new ones, and closes the readers of removed ones. */
         void refresh() {
-            CompletionStage<Void> unused = lookUp();
+            var _ = lookUp();
         }
 
         CompletionStage<Void> lookUp() {

@@ -724,14 +724,9 @@ public final class Broker {
         return losses == 0 ? NOWHERE : now.firstChangeIn(losses);
     }
 
-    /** A cluster has one object for each broker. */
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return this == other;
-    }
-
     /** Of the name, so that maps of brokers have the same order in each run. */
     @Override
+    @SuppressWarnings("EqualsHashCode") // a cluster has one object for each broker
     public int hashCode() {
         return name.hashCode();
     }

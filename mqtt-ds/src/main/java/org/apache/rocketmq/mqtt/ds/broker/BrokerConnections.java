@@ -296,7 +296,7 @@ final class BrokerConnections {
      */
     void pingMaster(Broker broker) {
         String master = broker.address();
-        CompletionStage<?> unused = ping(master).whenComplete((answer, fault) -> {
+        CompletionStage<?> _ = ping(master).whenComplete((answer, fault) -> {
             if (fault != null && AsyncRemotingClient.isDisconnected(fault) && master.equals(broker.address())) {
                 unavailable.failed(broker, fault);
             }

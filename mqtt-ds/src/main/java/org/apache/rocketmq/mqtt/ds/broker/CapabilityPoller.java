@@ -52,9 +52,9 @@ final class CapabilityPoller {
         for (Broker broker : brokers) {
             Poll last = polls.get(broker);
             if (last != null && broker.host().nanos() - last.dueNanos() > 0) {
-                CompletionStage<Void> unused = ask(broker, last);
+                var _ = ask(broker, last);
             } else if (broker.lightQueues.hasReachedQuota()) {
-                CompletionStage<Void> unused = checkQuota(broker);
+                var _ = checkQuota(broker);
             }
         }
     }

@@ -197,7 +197,7 @@ public final class Cluster implements AutoCloseable {
     /** Uses both connections to the broker, one after the other, since either can be interrupted. */
     private CompletionStage<?> probe(Broker broker) {
         CompletionStage<?> answer = calls.admin().probe(broker);
-        CompletionStage<Void> unused = commitLogs.refreshMark(broker);
+        var _ = commitLogs.refreshMark(broker);
         return answer;
     }
 
@@ -297,7 +297,7 @@ public final class Cluster implements AutoCloseable {
         IndexWatch indexes = new IndexWatch(calls, commitLogs, topic);
         watching = scheduler.every(IndexWatch.INTERVAL_MILLIS, () -> {
             for (Broker broker : answering()) {
-                CompletionStage<Void> unused = indexes.check(broker);
+                var _ = indexes.check(broker);
             }
         });
         confirming = scheduler.every(Broker.EPOCH_LEASE_MILLIS / 2, commitLogs::confirmEpochs);
@@ -358,7 +358,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     private void refreshInBackground() {
-        CompletionStage<Void> unused = refresh().whenComplete((done, fault) -> {
+        CompletionStage<Void> _ = refresh().whenComplete((done, fault) -> {
             if (fault != null) {
                 LOG.warn("the name server does not answer, using the known brokers: {}", brokers.all(), fault);
                 CompletionStage<Void> unusedRead = commitLogs.adopt(brokers.all()); // others may know a new master
@@ -382,7 +382,7 @@ public final class Cluster implements AutoCloseable {
                             missing.save();
                             calls.capabilities.repeat(answering());
                             budgets.poll();
-                            CompletionStage<Void> unused = commitLogs.adopt(brokers.all());
+                            var _ = commitLogs.adopt(brokers.all());
                             return commitLogs
                                     .poll()
                                     .thenRun(() -> returned.forEach(broker -> listener.onAvailable(broker)));

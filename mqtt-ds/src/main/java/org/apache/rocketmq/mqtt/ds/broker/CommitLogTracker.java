@@ -111,7 +111,7 @@ public final class CommitLogTracker {
     void confirmEpochs() {
         for (Broker broker : brokers.all()) {
             if (broker.hasEpochLease() && broker.answers() && !broker.mayHaveOtherLog()) {
-                CompletionStage<Void> unused = refreshMark(broker);
+                var _ = refreshMark(broker);
             }
         }
     }
@@ -312,7 +312,7 @@ public final class CommitLogTracker {
     }
 
     void save() {
-        CompletionStage<Void> unused = write();
+        var _ = write();
     }
 
     /** Never fails. */

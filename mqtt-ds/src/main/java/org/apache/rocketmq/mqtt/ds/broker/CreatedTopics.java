@@ -17,7 +17,7 @@ public record CreatedTopics(Bookmarks bookmarks) {
 
     /** Stores a topic in the background. If that fails, brokers that join the cluster do not get the topic. */
     public void add(String topic) {
-        CompletionStage<Boolean> unused = bookmarks
+        CompletionStage<Boolean> _ = bookmarks
                 .saveIf(Map.of(), Map.of(PREFIX + topic, 1L))
                 .whenComplete((done, fault) -> {
                     if (fault != null) {

@@ -122,7 +122,7 @@ final class NewLightQueues {
     private void askOldest(int count) {
         List<Waiting> asked = waiting.stream().limit(count).toList();
         Set<Waiting> found = new HashSet<>();
-        CompletionStage<Void> unused = Stages.all(asked.stream()
+        CompletionStage<Void> _ = Stages.all(asked.stream()
                         .map(each -> isPresent(each).thenApply(isThere -> isThere && found.add(each)))
                         .toList())
                 .thenRun(() -> onAnswers(asked, found));

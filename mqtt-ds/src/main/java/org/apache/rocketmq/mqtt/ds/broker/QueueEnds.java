@@ -86,7 +86,7 @@ final class QueueEnds {
 
     private void askSoon() {
         try {
-            Future<?> unused = connections.pulls.loop().schedule(this::ask, GATHER_MILLIS, TimeUnit.MILLISECONDS);
+            Future<?> _ = connections.pulls.loop().schedule(this::ask, GATHER_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             ask(); // the gateway stops, so the request fails at once
         }
@@ -94,7 +94,7 @@ final class QueueEnds {
 
     private void ask() {
         Map<String, CompletableFuture<Long>> asked = take();
-        CompletionStage<Map<String, Long>> unused = Stages.invoke(() -> connections.read(
+        CompletionStage<Map<String, Long>> _ = Stages.invoke(() -> connections.read(
                         broker.master(),
                         broker,
                         RequestCode.GET_CONSUME_STATS,
@@ -162,7 +162,7 @@ final class QueueEnds {
             end.complete(told);
             return;
         }
-        CompletionStage<Long> unused = single.apply(queue).whenComplete((found, fault) -> {
+        CompletionStage<Long> _ = single.apply(queue).whenComplete((found, fault) -> {
             if (fault == null) {
                 end.complete(found);
             } else {

@@ -30,7 +30,7 @@ public final class RequestQueue {
         waiting.add(() -> {
             CompletionStage<T> running =
                     CompletableFuture.completedStage(request).thenCompose(Supplier::get);
-            CompletionStage<T> unused = running.whenComplete((value, fault) -> {
+            CompletionStage<T> _ = running.whenComplete((value, fault) -> {
                 free.incrementAndGet();
                 startNext();
                 if (fault == null) {

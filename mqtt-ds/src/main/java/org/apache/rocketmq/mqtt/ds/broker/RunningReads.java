@@ -21,7 +21,7 @@ public final class RunningReads<K, V> {
         if (earlier != null) {
             return earlier;
         }
-        CompletionStage<V> unused = Stages.invoke(read).whenComplete((value, fault) -> {
+        CompletionStage<V> _ = Stages.invoke(read).whenComplete((value, fault) -> {
             if (fault == null) {
                 keep.accept(value);
             }

@@ -242,7 +242,7 @@ public final class SendCalls {
                         SendResult result = resultOf(broker, response);
                         monitor.answered(broker, result, response.getRemark(), sentNanos, connections.host.nanos());
                         if (result == SendResult.NOT_PERMITTED && !broker.isLeftOut() && rightTrials.isDue(broker)) {
-                            CompletionStage<Void> unused = tryRight(broker);
+                            var _ = tryRight(broker);
                         }
                     } else {
                         if (!AsyncRemotingClient.wasNotSent(fault)) {

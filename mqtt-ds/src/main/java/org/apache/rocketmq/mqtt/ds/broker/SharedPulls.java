@@ -33,7 +33,7 @@ final class SharedPulls {
         if (earlier != null) {
             return earlier;
         }
-        CompletionStage<?> unused = Stages.invoke(request).whenComplete((response, fault) -> {
+        CompletionStage<?> _ = Stages.invoke(request).whenComplete((response, fault) -> {
             held.remove(pull, own);
             if (fault == null) {
                 own.complete(response);

@@ -42,7 +42,7 @@ final class SlaveProgress {
                 return CompletableFuture.completedStage(null);
             }
             CompletableFuture<Void> paused = new CompletableFuture<>();
-            Future<?> unused = broker.host().after(PAUSE, () -> paused.complete(null));
+            Future<?> _ = broker.host().after(PAUSE, () -> paused.complete(null));
             return paused.thenCompose(over -> refresh(broker));
         });
     }
@@ -67,7 +67,7 @@ final class SlaveProgress {
 
     private void ask(Broker broker, CompletableFuture<Void> answered) {
         long generation = broker.logGeneration();
-        CompletionStage<?> unused = admin.ends(broker).whenComplete((ends, fault) -> {
+        CompletionStage<?> _ = admin.ends(broker).whenComplete((ends, fault) -> {
             if (fault != null) {
                 LOG.debug("broker={} does not report its replication: {}", broker, fault.toString());
             } else if (broker.logGeneration() == generation && ends.slave() >= 0) {

@@ -259,7 +259,7 @@ final class BoundaryAgreement {
     /** A later poll repeats a step that fails or is left out. */
     private void work(Supplier<CompletionStage<?>> step) {
         if (broker.takesMessages() && !isWorking.getAndSet(true)) {
-            CompletionStage<?> unused = CompletableFuture.completedStage(null)
+            CompletionStage<?> _ = CompletableFuture.completedStage(null)
                     .thenCompose(now -> step.get())
                     .whenComplete((done, fault) -> {
                         if (fault != null) {

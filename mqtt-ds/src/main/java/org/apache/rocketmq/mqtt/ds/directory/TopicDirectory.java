@@ -399,7 +399,7 @@ public final class TopicDirectory {
                         return null;
                     });
         }
-        CompletionStage<Void> unused = cluster.createdTopics().load().thenAccept(this::refresh);
+        CompletionStage<Void> _ = cluster.createdTopics().load().thenAccept(this::refresh);
     }
 
     private void refresh(Set<String> created) {
@@ -437,7 +437,7 @@ public final class TopicDirectory {
         if (lookups == 0 || known == null || known.queueAt(broker, 0) != null) {
             return;
         }
-        CompletionStage<Void> unused = cluster.routes()
+        CompletionStage<Void> _ = cluster.routes()
                 .queues(topic)
                 .handle((found, fault) -> {
                     if (fault != null) {

@@ -119,22 +119,19 @@ final class ClientTopics implements EventSink, RouteListener {
 
     /** The end of the topic; null if the event is not published. */
     private static @Nullable String suffix(ClientEvent.Change change) {
-        if (change instanceof Connected) {
-            return "/connected";
-        } else if (change instanceof Disconnected) {
-            return "/disconnected";
-        } else if (change instanceof Subscribed) {
-            return SUBSCRIBED;
-        } else if (change instanceof Unsubscribed) {
-            return UNSUBSCRIBED;
-        } else if (change instanceof Refused) {
-            return REFUSED;
-        } else if (change instanceof DeadLetter letter) {
-            // A subscriber that does not acknowledge these events would cause new ones without end.
-            String topic = letter.topic().value();
-            return SystemTopics.showsClients(topic) && topic.endsWith(DEAD_LETTER) ? null : DEAD_LETTER;
-        }
-        return null;
+        return switch (change) {
+            case Connected _ -> "/connected";
+            case Disconnected _ -> "/disconnected";
+            case Subscribed _ -> SUBSCRIBED;
+            case Unsubscribed _ -> UNSUBSCRIBED;
+            case Refused _ -> REFUSED;
+            case DeadLetter letter -> {
+                // A subscriber that does not acknowledge these events would cause new ones without end.
+                String topic = letter.topic().value();
+                yield SystemTopics.showsClients(topic) && topic.endsWith(DEAD_LETTER) ? null : DEAD_LETTER;
+            }
+            default -> null;
+        };
     }
 
     private boolean mayReceive(String filter, String suffix) {
@@ -170,21 +167,23 @@ final class ClientTopics implements EventSink, RouteListener {
 
     /** Each filter of a packet has a message of its own. */
     private static List<JsonObject> payloads(ClientEvent event) {
-        if (event.change() instanceof Subscribed change) {
-            return change.subscriptions().stream()
-                    .map(each -> ofSubscription(event, change.user(), each))
-                    .toList();
-        } else if (event.change() instanceof Unsubscribed change) {
-            return change.filters().stream()
-                    .map(each -> ofFilter(event, change.user(), each))
-                    .toList();
-        } else if (event.change() instanceof DeadLetter letter) {
-            JsonObject json = ofTopic(event, letter.topic().value());
-            json.addProperty("qos", letter.qos().level());
-            json.addProperty("reason", letter.reason());
-            return List.of(json);
-        }
-        return List.of(ofConnection(event));
+        return switch (event.change()) {
+            case Subscribed change ->
+                change.subscriptions().stream()
+                        .map(each -> ofSubscription(event, change.user(), each))
+                        .toList();
+            case Unsubscribed change ->
+                change.filters().stream()
+                        .map(each -> ofFilter(event, change.user(), each))
+                        .toList();
+            case DeadLetter letter -> {
+                JsonObject json = ofTopic(event, letter.topic().value());
+                json.addProperty("qos", letter.qos().level());
+                json.addProperty("reason", letter.reason());
+                yield List.of(json);
+            }
+            default -> List.of(ofConnection(event));
+        };
     }
 
     private static JsonObject ofSubscription(ClientEvent event, String user, Granted granted) {

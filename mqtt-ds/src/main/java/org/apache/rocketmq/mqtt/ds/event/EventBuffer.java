@@ -82,8 +82,7 @@ final class EventBuffer implements ClientEvents {
                     .limit(MAX_BATCH)
                     .toList();
         }
-        CompletionStage<Void> unused =
-                sink.publish(batch).whenComplete((done, fault) -> published(tenant, batch.size()));
+        CompletionStage<Void> _ = sink.publish(batch).whenComplete((done, fault) -> published(tenant, batch.size()));
     }
 
     private void published(Tenant tenant, int count) {

@@ -21,16 +21,14 @@ final class EventJson {
 
     /** The value of {@code type}, which is also the tag of the message. */
     static String typeOf(ClientEvent event) {
-        if (event.change() instanceof Connected) {
-            return "connected";
-        } else if (event.change() instanceof Disconnected) {
-            return "disconnected";
-        } else if (event.change() instanceof Subscribed) {
-            return "subscribed";
-        } else if (event.change() instanceof Refused) {
-            return "refused";
-        }
-        return event.change() instanceof Unsubscribed ? "unsubscribed" : "deadLetter";
+        return switch (event.change()) {
+            case Connected _ -> "connected";
+            case Disconnected _ -> "disconnected";
+            case Subscribed _ -> "subscribed";
+            case Refused _ -> "refused";
+            case Unsubscribed _ -> "unsubscribed";
+            default -> "deadLetter";
+        };
     }
 
     /** Unique in the cluster, also without an epoch. */

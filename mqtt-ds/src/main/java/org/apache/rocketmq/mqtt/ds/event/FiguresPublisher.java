@@ -115,7 +115,7 @@ final class FiguresPublisher implements Duty, RouteListener {
                             return null;
                         }))
                 .toList();
-        CompletionStage<Void> unused = Stages.all(answers).thenRun(() -> told.complete(Map.of()));
+        CompletionStage<Void> _ = Stages.all(answers).thenRun(() -> told.complete(Map.of()));
         return told;
     }
 
@@ -182,7 +182,7 @@ final class FiguresPublisher implements Duty, RouteListener {
         if (!mayPublish.getAsBoolean() || filters.get() == 0) {
             return;
         }
-        CompletionStage<Void> unused = compute().thenAccept(this::publish).exceptionally(fault -> {
+        CompletionStage<Void> _ = compute().thenAccept(this::publish).exceptionally(fault -> {
             LOG.debug("figures of the cluster are not published now", fault);
             return null;
         });
@@ -190,7 +190,7 @@ final class FiguresPublisher implements Duty, RouteListener {
 
     private CompletionStage<Map<String, String>> compute() {
         CompletableFuture<Map<String, String>> texts = new CompletableFuture<>();
-        CompletionStage<?> unused = sum().thenCombine(source.stored().get(), this::sample)
+        CompletionStage<?> _ = sum().thenCombine(source.stored().get(), this::sample)
                 .thenAccept(sample -> scheduler.after(0, () -> texts.complete(textsOf(sample))))
                 .exceptionally(fault -> {
                     texts.completeExceptionally(fault);
@@ -229,7 +229,7 @@ final class FiguresPublisher implements Duty, RouteListener {
     private void publish(Map<String, String> texts) {
         long now = host.nanos();
         texts.forEach((name, text) -> {
-            CompletionStage<Void> unused = messages.publish(
+            CompletionStage<Void> _ = messages.publish(
                             new TopicName(SystemTopics.FIGURES + name),
                             text,
                             Qos.AT_MOST_ONCE,

@@ -219,7 +219,7 @@ public final class DisplacedEntries implements BrokerCalls.Repair {
                     if (!MessageCodec.mayHaveCopiedOffsets(entry)) {
                         others.put(at, entry);
                     } else {
-                        boolean unused = takeKnownResult(at, entry);
+                        var _ = takeKnownResult(at, entry);
                     }
                     at++;
                 }

@@ -148,7 +148,7 @@ public final class SharedEntries {
     private void pullForAll(QueueAddress queue, SortedMap<Long, Place> byOffset) {
         long first = byOffset.firstKey();
         int count = (int) (byOffset.lastKey() - first + 1);
-        CompletionStage<?> unused = Stages.invoke(() -> calls.pull(queue, PullFilter.ALL, first, count, 0))
+        CompletionStage<?> _ = Stages.invoke(() -> calls.pull(queue, PullFilter.ALL, first, count, 0))
                 .thenApply(response -> keep(queue.broker(), response, byOffset))
                 .whenComplete((found, fault) -> {
                     if (fault != null) {

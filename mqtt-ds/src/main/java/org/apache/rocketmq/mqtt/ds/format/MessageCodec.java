@@ -204,7 +204,7 @@ public final class MessageCodec {
     /** The values of MQTT 5.0 properties that {@link #decode} leaves out since they are not valid, for log lines. */
     public static List<String> invalidProperties(MessageExt stored) {
         List<String> faults = new ArrayList<>();
-        PublishProperties unused = propertiesOf(stored, Math.max(0, lengthOfTopicInBody(stored)), faults::add);
+        PublishProperties _ = propertiesOf(stored, Math.max(0, lengthOfTopicInBody(stored)), faults::add);
         return faults;
     }
 

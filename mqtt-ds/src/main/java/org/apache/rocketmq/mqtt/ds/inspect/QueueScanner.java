@@ -205,7 +205,7 @@ public final class QueueScanner {
             while (hasAdvanced && !counting.isOver && offset < end) {
                 Page known = known();
                 if (known == null && mayPull()) {
-                    CompletionStage<Void> unused = request(this::pull)
+                    CompletionStage<Void> _ = request(this::pull)
                             .thenAccept(this::proceed)
                             .exceptionally(fault -> {
                                 ended.completeExceptionally(fault);

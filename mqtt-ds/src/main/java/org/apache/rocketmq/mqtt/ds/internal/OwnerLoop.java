@@ -32,7 +32,7 @@ public final class OwnerLoop implements Executor {
     public void postAfter(long millis, Runnable task) {
         try {
             // Netty logs the exception of an executed task, but not that of a scheduled one.
-            Future<?> unused = thread.schedule(() -> post(task), millis, TimeUnit.MILLISECONDS);
+            Future<?> _ = thread.schedule(() -> post(task), millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException stopped) {
             task.run();
         }

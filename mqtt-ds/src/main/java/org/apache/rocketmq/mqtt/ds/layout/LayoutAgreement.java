@@ -210,7 +210,7 @@ public final class LayoutAgreement implements AutoCloseable {
             scheduler.after(IDLE_MILLIS, this::poll);
             return;
         }
-        CompletionStage<Boolean> unused = Stages.invoke(() -> parts.bookmarks.load(StoredLayout.PREFIX))
+        CompletionStage<Boolean> _ = Stages.invoke(() -> parts.bookmarks.load(StoredLayout.PREFIX))
                 .thenComposeAsync(loaded -> onLoaded(new StoredLayout(new TreeMap<>(loaded))), this::execute)
                 .whenCompleteAsync(
                         (hasWritten, fault) -> {
@@ -370,7 +370,7 @@ public final class LayoutAgreement implements AutoCloseable {
     /** Work that fails leaves its step undone, so that the attempt is aborted. */
     private void work(Attempt own, CompletionStage<Void> work, Runnable then) {
         own.begun++;
-        CompletionStage<Void> unused = work.whenCompleteAsync(
+        CompletionStage<Void> _ = work.whenCompleteAsync(
                 (done, fault) -> {
                     if (fault != null) {
                         LOG.debug("step={} of the layout is not done: {}", own.begun, fault.toString());
@@ -440,7 +440,7 @@ public final class LayoutAgreement implements AutoCloseable {
 
     /** Beside the polls, since a broker can take longer than the attempt may. */
     private void cut(Attempt own, StoredLayout loaded) {
-        CompletionStage<Boolean> unused = brokers.ends()
+        CompletionStage<Boolean> _ = brokers.ends()
                 .thenCompose(ends -> write(loaded.cutAt(ends)))
                 .whenCompleteAsync(
                         (done, fault) -> {

@@ -83,7 +83,7 @@ final class LayoutBrokers implements LayoutAgreement.Brokers {
     }
 
     private void prepare(Broker broker) {
-        CompletionStage<Boolean> unused = topics.prepare(broker)
+        CompletionStage<Boolean> _ = topics.prepare(broker)
                 .whenComplete((hasAll, fault) -> scheduler.after(0, () -> {
                     TopicQueues own = topics.known(ownTopic);
                     if (fault == null && hasAll && own != null && own.queueAt(broker, 0) != null) {

@@ -115,7 +115,7 @@ final class NoticeBatcher {
     private record Waiter(long notices, CompletableFuture<Void> answered) {}
 
     private void send(MessageNotices batch) {
-        CompletionStage<Void> unused = CompletableFuture.completedFuture(batch)
+        CompletionStage<Void> _ = CompletableFuture.completedFuture(batch)
                 .thenCompose(each -> request.apply(each).<Void>thenApply(done -> null)) // handles exceptions, too
                 .whenComplete((done, fault) -> {
                     if (fault != null) {

@@ -103,7 +103,7 @@ final class PeerOutbox {
         if (closed || links.get() != ofLink) {
             return;
         }
-        CompletionStage<Payload> unused = protocol.send(node, new MessageNotices(0, List.of()))
+        CompletionStage<Payload> _ = protocol.send(node, new MessageNotices(0, List.of()))
                 .whenComplete((answer, fault) -> {
                     if (fault == null) {
                         isLinkFailing = false;
@@ -218,7 +218,7 @@ final class PeerOutbox {
             return;
         }
         int count = notices.size();
-        CompletionStage<Void> unused = CompletableFuture.completedFuture(new MessageNotices(0, notices))
+        CompletionStage<Void> _ = CompletableFuture.completedFuture(new MessageNotices(0, notices))
                 .thenCompose(each -> useLink // in a stage, to retry after exceptions, too
                         ? sendOverLink(each).thenAccept(answer -> {})
                         : store.store(node, broker, protocol.toStored(each))

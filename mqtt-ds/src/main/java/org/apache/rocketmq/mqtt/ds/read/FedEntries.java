@@ -294,7 +294,7 @@ final class FedEntries {
         int messages = window.passTo(offset, position);
         context.meters().messages.add(messages);
         context.meters().confirmed.add(messages);
-        long unused = progress.advanceTo(position, context.host().nanos());
+        var _ = progress.advanceTo(position, context.host().nanos());
         view.keepMessages();
         view.signal();
     }

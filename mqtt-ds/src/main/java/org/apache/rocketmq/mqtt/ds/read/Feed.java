@@ -184,7 +184,7 @@ final class Feed {
         owner.execute(() -> unread.add(read));
         restart();
         return position -> {
-            CompletionStage<Void> unused = read.thenRunAsync(() -> pass(position), owner);
+            CompletionStage<Void> _ = read.thenRunAsync(() -> pass(position), owner);
         };
     }
 
@@ -226,7 +226,7 @@ final class Feed {
                 return;
             }
             isPreviewing = true;
-            CompletionStage<?> unused = Stages.invoke(
+            CompletionStage<?> _ = Stages.invoke(
                             () -> calls.pullLatest(queue, Math.max(offset, previewOffset), MOST_PER_PULL, 0))
                     .whenCompleteAsync((pulled, fault) -> onPreview(pulled, fault, viewer), owner);
         });

@@ -100,7 +100,7 @@ final class StartingSubscriptions {
         if (send == null || next.stored != null) {
             return CompletableFuture.completedStage(true);
         }
-        CompletionStage<?> unused = send.whenComplete((done, fault) -> answered.complete(true));
+        CompletionStage<?> _ = send.whenComplete((done, fault) -> answered.complete(true));
         watch(answered);
         return answered;
     }

@@ -251,7 +251,7 @@ final class SubscribedQueue {
      */
     void offerFirst(Broker broker, Offer offer) {
         if (isReadToEnd(broker) && !isBeforeAllSubscribers(broker, offer.storedAt())) {
-            boolean unused = handOver(offer);
+            var _ = handOver(offer);
         }
     }
 
@@ -356,7 +356,7 @@ final class SubscribedQueue {
         if (search == null) {
             task.onEnd(null, 0);
         } else {
-            CompletionStage<?> unused = search.result.whenComplete(
+            CompletionStage<?> _ = search.result.whenComplete(
                     (found, fault) -> task.onEnd(reader.equals(search.reader) ? found : null, search.offsetGeneration));
         }
     }
@@ -463,7 +463,7 @@ final class SubscribedQueue {
         beginSearch(search);
         signalChange();
         long position = earliestStart(broker, ArrivalListener.UNKNOWN);
-        CompletionStage<Found> unused = early.thenSearch(
+        CompletionStage<Found> _ = early.thenSearch(
                         shownEnd -> reader.locateWithEntries(position, known, false, shownEnd))
                 .whenComplete((found, fault) -> {
                     // If the broker has lost part of its log during the search, the offset belongs to the old log.

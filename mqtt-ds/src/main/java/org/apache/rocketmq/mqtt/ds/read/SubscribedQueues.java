@@ -275,7 +275,7 @@ public final class SubscribedQueues
             KnownEntry entry = known.get(broker.name());
             // TailSearch trusts a known entry only while it knows that the log still has it. So we ask again in time.
             if (entry != null && broker.logStart().takeRenewal(cluster.host().nanos())) {
-                CompletionStage<Void> unused = cluster.commitLogs().refresh(broker);
+                var _ = cluster.commitLogs().refresh(broker);
             }
             joined.readMissed(broker, reader(queue, broker), entry, earlyEnds.take(queue, broker));
         }

@@ -193,7 +193,7 @@ final class BrokerReplay {
     private void read(TopicScan source) {
         isReading = true;
         long before = source.reached();
-        CompletionStage<Integer> unused = context.inTurn(
+        CompletionStage<Integer> _ = context.inTurn(
                         broker, () -> isClosed ? CompletableFuture.completedStage(0) : step(source))
                 .whenCompleteAsync(
                         (examined, fault) -> {

@@ -45,20 +45,19 @@ final class DeletedHistory {
 
     /** A replay at this log position has met deleted messages. */
     void check(Broker broker, TopicFilter topics, long position) {
-        CompletionStage<Long> unused = planned.computeIfAbsent(broker, this::plan)
-                .whenComplete((start, fault) -> {
-                    if (fault != null) {
-                        LOG.debug("broker={} the start of its log is not known: {}", broker.name(), fault.toString());
-                    } else if (position < start) {
-                        gaps.increment();
-                        if (log.isDue()) {
-                            LOG.warn(
-                                    "filter={} broker={} a replay skips deleted messages (expected: it continues within fileReservedTime)",
-                                    topics,
-                                    broker.name());
-                        }
-                    }
-                });
+        CompletionStage<Long> _ = planned.computeIfAbsent(broker, this::plan).whenComplete((start, fault) -> {
+            if (fault != null) {
+                LOG.debug("broker={} the start of its log is not known: {}", broker.name(), fault.toString());
+            } else if (position < start) {
+                gaps.increment();
+                if (log.isDue()) {
+                    LOG.warn(
+                            "filter={} broker={} a replay skips deleted messages (expected: it continues within fileReservedTime)",
+                            topics,
+                            broker.name());
+                }
+            }
+        });
     }
 
     private CompletionStage<Long> plan(Broker broker) {

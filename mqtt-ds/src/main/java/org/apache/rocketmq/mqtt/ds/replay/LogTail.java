@@ -117,7 +117,7 @@ final class LogTail {
             }
         }
         hasNews = false;
-        CompletionStage<Integer> unused = scan.step(true).whenComplete(this::stepped);
+        CompletionStage<Integer> _ = scan.step(true).whenComplete(this::stepped);
     }
 
     private void stepped(@Nullable Integer examined, @Nullable Throwable fault) {
@@ -171,7 +171,7 @@ final class LogTail {
                 .filter(queue -> history.isListed(queue.queue) && held.add(queue))
                 .toList();
         for (QueueScan queue : unheld) {
-            CompletionStage<PullResponse> unused = queue.awaitNext(HOLD_MILLIS)
+            CompletionStage<PullResponse> _ = queue.awaitNext(HOLD_MILLIS)
                     .whenCompleteAsync((pulled, fault) -> answered(queue, pulled), context.thread);
         }
         if (!unheld.isEmpty()) {

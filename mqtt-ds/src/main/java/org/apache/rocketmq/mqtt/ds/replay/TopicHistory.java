@@ -60,7 +60,7 @@ final class TopicHistory {
         long refresh = ++refreshes;
         List<TopicReplay> waiting = List.copyOf(replays);
         CompletionStage<List<QueueAddress>> own = readable(parent);
-        CompletionStage<?> unused = own.thenCombine(
+        CompletionStage<?> _ = own.thenCombine(
                         readable(context.parents.defaultBeside(parent)),
                         (some, more) -> Stream.concat(some.stream(), more.stream())
                                 .distinct()

@@ -91,7 +91,7 @@ final class Offers {
         places.put(new Instance(message), place);
         // If the write fails, stored() is never called. The session must still stop waiting for the place.
         // (PublisherSequenceTest#anOfferWhoseWriteFailsGetsNoPlace)
-        CompletionStage<?> unused = done.whenComplete((result, fault) -> complete(message, Place.NOWHERE));
+        CompletionStage<?> _ = done.whenComplete((result, fault) -> complete(message, Place.NOWHERE));
         return arrivals.offer(
                 queues, new Offer(message, broker.name(), sinceNanos, hurry, place, this::areEntriesAdded, -1));
     }
@@ -112,7 +112,7 @@ final class Offers {
     void storeAs(Message message, Message copy) {
         CompletableFuture<Place> place = places.get(new Instance(message));
         if (place != null && places.putIfAbsent(new Instance(copy), place) == null) {
-            CompletionStage<?> unused = place.thenRun(() -> places.remove(new Instance(copy)));
+            CompletionStage<?> _ = place.thenRun(() -> places.remove(new Instance(copy)));
         }
     }
 

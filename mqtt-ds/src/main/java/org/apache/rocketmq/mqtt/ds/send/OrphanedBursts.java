@@ -82,7 +82,7 @@ public final class OrphanedBursts implements Duties.Duty {
             List<Broker> brokers = senders.formats().restoresBursts()
                     ? List.copyOf(senders.cluster().masters())
                     : List.of();
-            CompletionStage<Void> unused = Stages.inTurn(
+            CompletionStage<Void> _ = Stages.inTurn(
                             brokers,
                             broker -> Stages.invoke(() -> check(broker)).exceptionally(fault -> {
                                 LOG.debug(

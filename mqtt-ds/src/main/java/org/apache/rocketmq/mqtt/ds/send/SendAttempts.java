@@ -110,7 +110,7 @@ record SendAttempts(SenderKey key, SendContext context) {
      */
     void lookUpEarly() {
         if (context.topics().known(key.parent()) == null) {
-            CompletionStage<TopicQueues> unused = context.topics().resolve(key.parent());
+            var _ = context.topics().resolve(key.parent());
         }
     }
 

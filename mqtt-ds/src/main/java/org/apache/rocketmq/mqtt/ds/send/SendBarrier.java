@@ -111,7 +111,7 @@ final class SendBarrier implements LayoutSwitch {
     }
 
     private void run(CompletableFuture<?> done, Runnable start) {
-        CompletionStage<?> unused = done.whenComplete((result, fault) -> leave());
+        CompletionStage<?> _ = done.whenComplete((result, fault) -> leave());
         try {
             start.run();
         } catch (RuntimeException fault) {
@@ -154,7 +154,7 @@ final class SendBarrier implements LayoutSwitch {
         layout = next;
         if (finished != null) {
             CompletableFuture<Void> ended = afterHold;
-            CompletionStage<Void> unused = endHold().whenComplete((done, faultOfWork) -> ended.complete(null));
+            CompletionStage<Void> _ = endHold().whenComplete((done, faultOfWork) -> ended.complete(null));
             lanes.forEach(this::startLater);
         }
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.webhook;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.Strictness;
@@ -111,7 +110,7 @@ record EventData(Payload payload, String type, Form form) {
         try (JsonReader in = new JsonReader(new StringReader(text))) {
             in.setStrictness(Strictness.STRICT);
             in.setNestingLimit(MAX_DEPTH);
-            JsonElement unused = JsonParser.parseReader(in); // unlike skipping, this checks the strings
+            var _ = JsonParser.parseReader(in); // unlike skipping, this checks the strings
             return !text.isBlank() && in.peek() == JsonToken.END_DOCUMENT;
         } catch (IOException | JsonParseException e) { // not an error: the payload is other text
             return false;

@@ -141,7 +141,7 @@ public final class Webhook implements ReadAheadHandler.Target, AutoCloseable {
             return;
         }
         isLeaving = true;
-        CompletionStage<Void> unused = requests.stop()
+        CompletionStage<Void> _ = requests.stop()
                 .thenRunAsync(
                         () -> {
                             List<Waiting> left = List.copyOf(waiting);

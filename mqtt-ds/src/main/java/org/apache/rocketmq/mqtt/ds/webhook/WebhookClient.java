@@ -269,7 +269,7 @@ final class WebhookClient implements AutoCloseable {
                 client.send(request.timeout(limit.plus(TIMEOUT)).build(), reader);
         exchanges.put(reader, response);
         return host.within(limit, response).handle((ended, fault) -> {
-            Future<?> unused = exchanges.remove(reader);
+            var _ = exchanges.remove(reader);
             response.cancel(true);
             Reply reply = reader.reply(); // its status counts, also if its body does not end
             if (reply == null) {

@@ -352,10 +352,10 @@ final class ClusterTest {
         known.asked().clear();
 
         if (!sendsFirst) {
-            CompletionStage<Void> unused = cluster.commitLogs().refreshMark(broker);
+            var _ = cluster.commitLogs().refreshMark(broker);
             await().until(() -> !known.asked().isEmpty());
         }
-        CompletionStage<?> unused = cluster.calls().admin().probe(broker);
+        var _ = cluster.calls().admin().probe(broker);
         done(cluster.commitLogs().refreshMark(broker));
         await().until(() -> known.asked().stream().anyMatch(code -> code != PING));
         assertThat(known.asked()).filteredOn(code -> code != PING).hasSize(1);

@@ -114,7 +114,7 @@ final class QueueRebuildCheckTest {
                 .sends()
                 .send(new QueueAddress(broker, TOPIC, 0), new Content(Map.of(), Payload.EMPTY), 30_000);
         eventually(() -> {
-            CompletionStage<Void> unused = cluster.commitLogs().refreshMark(broker);
+            var _ = cluster.commitLogs().refreshMark(broker);
             return topics.size() > 1 && !broker.takesMessages();
         });
         assertThat(topics).containsOnly(Markers.QUEUE);

@@ -16,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.constant.PermName;
@@ -139,7 +138,7 @@ public final class ScriptedServer implements AutoCloseable {
     private static void reply(Unanswered to, RemotingCommand response) {
         response.setOpaque(to.request().getOpaque());
         response.markResponseType();
-        Future<?> unused = to.connection().writeAndFlush(response);
+        var _ = to.connection().writeAndFlush(response);
     }
 
     /** Makes a change once, while the answer to the next such request is ready but not sent. */

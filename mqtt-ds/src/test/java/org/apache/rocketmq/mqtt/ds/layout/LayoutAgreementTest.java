@@ -175,7 +175,7 @@ final class LayoutAgreementTest {
 
         void start(long sendTimeoutMillis) {
             CompletionStage<Void> done = CompletableFuture.completedStage(null);
-            CompletionStage<Void> unused = new LayoutAgreement(
+            CompletionStage<Void> _ = new LayoutAgreement(
                             new LayoutAgreement.Settings(
                                     BrokerChoice.FIRST_LEVEL,
                                     "own",

@@ -275,7 +275,7 @@ final class FeedTest {
     @Test
     void neitherPausesNorHoldsAPullWhileAReaderWaits() {
         startWithoutTimersAndDuringAPull(() -> {
-            CompletionStage<Void> unused = feed.reach(300);
+            var _ = feed.reach(300);
         });
 
         await().atMost(20, SECONDS).until(() -> feed.hasPassed(300));

@@ -115,7 +115,7 @@ final class SharedQueueReaderTest {
     void waitsWithItsPullWhileTheBrokerIsBusyWithOthers() {
         CompletableFuture<Void> others = new CompletableFuture<>();
         while (!broker.queuePulls().hasWaiting()) {
-            var unused = broker.queuePulls().run(() -> others);
+            var _ = broker.queuePulls().run(() -> others);
         }
         queue = List.of(100L, 200L, 300L); // more than the search brings
 

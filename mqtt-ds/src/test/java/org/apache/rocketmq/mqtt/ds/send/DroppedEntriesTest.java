@@ -273,7 +273,7 @@ final class DroppedEntriesTest {
 
     private static MessageCodec.Encoded original(Map<String, String> properties) {
         MessageCodec.Encoded encoded = MessageCodec.encode(MESSAGE, MessageClientIDSetter.createUniqID());
-        String unused = encoded.assignKey(KEY);
+        var _ = encoded.assignKey(KEY);
         encoded.properties().putAll(properties);
         return encoded;
     }

@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -173,7 +172,7 @@ final class PublisherSequenceTest {
         cluster.close();
         server.close();
         scheduler.close();
-        Future<?> unused = clients.shutdownGracefully(0, 0, SECONDS);
+        var _ = clients.shutdownGracefully(0, 0, SECONDS);
     }
 
     @Test
@@ -423,7 +422,7 @@ final class PublisherSequenceTest {
     void aMessageThatMustReachASlaveIsNotOffered() throws Exception {
         createStore(new TestSettings(server.address()).awaitingSlave());
 
-        CompletionStage<Void> unused = publishAfterAPause("A", PUMP, BROKER);
+        var _ = publishAfterAPause("A", PUMP, BROKER);
 
         await().atMost(20, SECONDS).until(() -> sent.contains("A"));
         assertThat(offered).isEmpty();

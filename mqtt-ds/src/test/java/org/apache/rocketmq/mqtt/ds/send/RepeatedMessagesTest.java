@@ -178,7 +178,7 @@ final class RepeatedMessagesTest {
         });
 
         for (String key : List.of(KEY, "next")) {
-            CompletionStage<Void> unused = store.appendOnce(MESSAGE, key, true, () -> true);
+            CompletionStage<Void> _ = store.appendOnce(MESSAGE, key, true, () -> true);
         }
 
         await().atMost(20, SECONDS).until(() -> sought.contains(MessageCodec.uniqueKeyOf("next")));

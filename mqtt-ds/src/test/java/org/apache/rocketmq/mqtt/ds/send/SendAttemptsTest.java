@@ -309,7 +309,7 @@ final class SendAttemptsTest {
         List<CompletionStage<Stored>> unanswered = List.of(start(plain()), start(plain()));
         await().atMost(20, SECONDS).until(() -> sends() == 3);
 
-        CompletionStage<Stored> unused = start(withKey(false));
+        var _ = start(withKey(false));
 
         await().atMost(20, SECONDS).until(() -> sends() == 4);
         assertThat(unanswered).noneMatch(send -> send.toCompletableFuture().isDone());

@@ -28,7 +28,7 @@ final class SendBarrierTest {
     void aHoldWaitsOnlyForEarlierWork() {
         CompletableFuture<Void> earlier = enter(PUMP, "earlier");
         CompletableFuture<Void> finished = barrier.hold().toCompletableFuture();
-        CompletableFuture<Void> unused = enter(PUMP, "later");
+        var _ = enter(PUMP, "later");
         assertThat(finished).isNotDone();
 
         earlier.complete(null);

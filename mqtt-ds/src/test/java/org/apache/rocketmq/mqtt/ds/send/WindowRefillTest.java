@@ -32,7 +32,7 @@ final class WindowRefillTest {
 
     @Test
     void aWaitInVainIsNotRepeatedSoon() {
-        long unused = refill.begin(4, 6, FAR);
+        var _ = refill.begin(4, 6, FAR);
         refill.timeOut(timeOuts::incrementAndGet).run();
         assertThat(timeOuts).hasValue(1);
 
@@ -44,7 +44,7 @@ final class WindowRefillTest {
 
     @Test
     void theTimerOfAnEarlierWaitHasNoEffect() {
-        long unused = refill.begin(4, 6, FAR);
+        var _ = refill.begin(4, 6, FAR);
         Runnable timer = refill.timeOut(timeOuts::incrementAndGet);
         assertThat(refill.isCompleteWith(10)).isTrue();
         refill.end();

@@ -151,7 +151,7 @@ final class LightQueue extends RocksDBConsumeQueue {
 
         @Override
         public CqUnit next() {
-            boolean unused = hasNext();
+            var _ = hasNext();
             Entry entry = page.next();
             next = entry.offset() + 1;
             return unitOf(entry);

@@ -65,7 +65,7 @@ final class LeaderCall<T> {
     }
 
     private void ask(CompletionStage<MemberLink> leader) {
-        CompletionStage<MemberLink> unused = leader.whenComplete((member, closed) -> {
+        CompletionStage<MemberLink> _ = leader.whenComplete((member, closed) -> {
             if (member == null) {
                 answer.completeExceptionally(GatewayException.of(closed));
             } else {
@@ -82,7 +82,7 @@ final class LeaderCall<T> {
             asked = member;
             askedAt = host.nanos();
         }
-        CompletionStage<ByteBuffer> unused = member.send(request.kind(), request.message())
+        CompletionStage<ByteBuffer> _ = member.send(request.kind(), request.message())
                 .whenComplete((reply, thrown) -> answered(member, reply, thrown));
     }
 

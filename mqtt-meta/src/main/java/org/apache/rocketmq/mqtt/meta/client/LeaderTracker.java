@@ -96,15 +96,14 @@ final class LeaderTracker implements AutoCloseable {
             }
             search.unanswered++;
         }
-        CompletionStage<ByteBuffer> unused = member.send(Kind.LEADER_CHECK, LEADS)
-                .whenComplete((reply, fault) -> {
-                    if (reply != null) {
-                        answered(search, member, Codec.I64.decode(reply));
-                    } else {
-                        LOG.trace("does not lead member={}", member, fault);
-                        answered(search, member, null);
-                    }
-                });
+        CompletionStage<ByteBuffer> _ = member.send(Kind.LEADER_CHECK, LEADS).whenComplete((reply, fault) -> {
+            if (reply != null) {
+                answered(search, member, Codec.I64.decode(reply));
+            } else {
+                LOG.trace("does not lead member={}", member, fault);
+                answered(search, member, null);
+            }
+        });
     }
 
     /** @param term term in which the member leads; null if it does not lead */

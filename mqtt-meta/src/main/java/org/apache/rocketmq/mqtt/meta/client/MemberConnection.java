@@ -113,7 +113,7 @@ final class MemberConnection implements MemberLink, MemberProbes.Target {
 
     private void probe(Lane lane, byte[] request) {
         if (probing.add(lane)) {
-            CompletionStage<RaftClientReply> unused = partition
+            CompletionStage<RaftClientReply> _ = partition
                     .idFrom(peer.getAddress())
                     .thenCompose(id -> send(
                             id,

@@ -501,7 +501,7 @@ public final class Metadata implements AutoCloseable {
 
     /** Sets the maximum ages of retained messages for the whole cluster, as soon as its members know the command. */
     public void limitRetained(FilterLimits maxAge) {
-        CompletionStage<?> unused = partitions
+        CompletionStage<?> _ = partitions
                 .inEach(partition -> partition.meta().done(new Command.LimitRetained(maxAge)))
                 .whenComplete((outcomes, fault) -> {
                     if (fault != null) {

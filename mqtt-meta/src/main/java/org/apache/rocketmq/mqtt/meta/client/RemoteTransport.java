@@ -73,7 +73,7 @@ final class RemoteTransport implements Transport {
                 .thenCompose(answer -> answer instanceof Answer.ClusterView
                         ? CompletableFuture.completedStage(answer)
                         : ask(new Query.Cluster()));
-        CompletionStage<Answer> unused = members.whenComplete((answer, fault) -> {
+        CompletionStage<Answer> _ = members.whenComplete((answer, fault) -> {
             if (answer instanceof Answer.ClusterView view) {
                 lastMembers = view.members();
                 addMembers(view.members().stream()

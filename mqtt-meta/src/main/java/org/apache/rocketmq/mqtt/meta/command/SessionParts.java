@@ -42,20 +42,17 @@ public final class SessionParts {
 
     /** The parts that a change reads or writes; none if it concerns only the rest. */
     public static List<String> namesIn(SessionChange change) {
-        if (change instanceof SessionChange.Subscribed subscribed) {
-            return List.of(nameOf(subscribed.filter()), nameOf(subscribed.queue()));
-        } else if (change instanceof SessionChange.Unsubscribed unsubscribed) {
-            return List.of(nameOf(unsubscribed.filter()), nameOf(unsubscribed.queue()));
-        } else if (change instanceof SessionChange.Moved moved) {
-            return List.of(nameOf(moved.queue()));
-        } else if (change instanceof SessionChange.SentAhead ahead) {
-            return List.of(nameOf(ahead.queue()));
-        } else if (change instanceof SessionChange.ReachedOffset reached) {
-            return List.of(nameOf(reached.queue()));
-        } else if (change instanceof SessionChange.SawEntry saw) {
-            return List.of(nameOf(saw.queue()));
-        }
-        return List.of();
+        return switch (change) {
+            case SessionChange.Subscribed subscribed ->
+                List.of(nameOf(subscribed.filter()), nameOf(subscribed.queue()));
+            case SessionChange.Unsubscribed unsubscribed ->
+                List.of(nameOf(unsubscribed.filter()), nameOf(unsubscribed.queue()));
+            case SessionChange.Moved moved -> List.of(nameOf(moved.queue()));
+            case SessionChange.SentAhead ahead -> List.of(nameOf(ahead.queue()));
+            case SessionChange.ReachedOffset reached -> List.of(nameOf(reached.queue()));
+            case SessionChange.SawEntry saw -> List.of(nameOf(saw.queue()));
+            default -> List.of();
+        };
     }
 
     public static List<String> namesIn(SessionState state) {

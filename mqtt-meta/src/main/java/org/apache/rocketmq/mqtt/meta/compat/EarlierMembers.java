@@ -44,27 +44,20 @@ public final class EarlierMembers {
 
     /** The result of a command that must not be sent; null for the others. */
     public @Nullable Result resultInPlaceOf(Command command) {
-        if (command instanceof Command.WriteAccess) { // gateways of an earlier release would not obey it
-            return hasAccessRows ? null : refused("");
-        } else if (command instanceof Command.PassWill) {
-            return hasFormat5() ? null : Result.DONE;
-        } else if (command instanceof Command.SetQuota) {
-            return hasFormat4() ? null : refused("quotas are ");
-        } else if (command instanceof Command.LimitRetained || command instanceof Command.SummarizeRoutes) {
-            return hasFormat4() ? null : refused("");
-        } else if (command instanceof Command.DelayWill || command instanceof Command.DiscardWill) {
-            return canPark() ? null : Result.DONE;
-        } else if (command instanceof Command.ParkSession
-                || command instanceof Command.UnparkSession
-                || command instanceof Command.AbandonUnpark) {
-            return canPark() ? null : refused("parking: ");
-        } else if (command instanceof Command.AddTimed
-                || command instanceof Command.CancelTimed
-                || command instanceof Command.BeginTimed
-                || command instanceof Command.FinishTimed) {
-            return nodes.allSupport(Feature.TIMETABLES) ? null : refused("");
-        }
-        return null;
+        return switch (command) {
+            case Command.WriteAccess _ ->
+                // gateways of an earlier release would not obey it
+                hasAccessRows ? null : refused("");
+            case Command.PassWill _ -> hasFormat5() ? null : Result.DONE;
+            case Command.SetQuota _ -> hasFormat4() ? null : refused("quotas are ");
+            case Command.LimitRetained _, Command.SummarizeRoutes _ -> hasFormat4() ? null : refused("");
+            case Command.DelayWill _, Command.DiscardWill _ -> canPark() ? null : Result.DONE;
+            case Command.ParkSession _, Command.UnparkSession _, Command.AbandonUnpark _ ->
+                canPark() ? null : refused("parking: ");
+            case Command.AddTimed _, Command.CancelTimed _, Command.BeginTimed _, Command.FinishTimed _ ->
+                nodes.allSupport(Feature.TIMETABLES) ? null : refused("");
+            default -> null;
+        };
     }
 
     private static Result refused(String what) {
@@ -107,16 +100,14 @@ public final class EarlierMembers {
     }
 
     private @Nullable Answer answerInPlaceOf(Query query) {
-        if (query instanceof Query.FindAccess || query instanceof Query.ListAccess) {
-            return hasAccessRows ? null : new Answer.AccessPage(List.of());
-        } else if (query instanceof Query.ListQuotas) {
-            return hasFormat4() ? null : new Answer.QuotaPage(new Quotas.Page(List.of(), null));
-        } else if (query instanceof Query.QuotaRefusals) {
-            return hasFormat4() ? null : new Answer.QuotaRefusals(List.of());
-        } else if (query instanceof Query.FindTimed || query instanceof Query.ListTimed) {
-            return nodes.allSupport(Feature.TIMETABLES) ? null : new Answer.TimedPage(Timetable.Page.EMPTY);
-        }
-        return null;
+        return switch (query) {
+            case Query.FindAccess _, Query.ListAccess _ -> hasAccessRows ? null : new Answer.AccessPage(List.of());
+            case Query.ListQuotas _ -> hasFormat4() ? null : new Answer.QuotaPage(new Quotas.Page(List.of(), null));
+            case Query.QuotaRefusals _ -> hasFormat4() ? null : new Answer.QuotaRefusals(List.of());
+            case Query.FindTimed _, Query.ListTimed _ ->
+                nodes.allSupport(Feature.TIMETABLES) ? null : new Answer.TimedPage(Timetable.Page.EMPTY);
+            default -> null;
+        };
     }
 
     /** The others may finish the upgrade, and write, while this gateway is cut off. */

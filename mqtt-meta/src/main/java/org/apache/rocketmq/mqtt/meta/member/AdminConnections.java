@@ -98,7 +98,7 @@ final class AdminConnections {
             close(used.connection);
             return;
         }
-        Future<?> unused = host.after(KEPT, () -> {
+        Future<?> _ = host.after(KEPT, () -> {
             if (idle.remove(address, used)) {
                 close(used.connection);
             }

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -117,7 +116,7 @@ public final class MemberFiles implements AutoCloseable {
 
     /** Fails if a later release has written the file {@code group} in a folder. */
     public static void checkFormat(Path directory) throws IOException {
-        Optional<PartitionFile> unused = PartitionFile.load(directory);
+        var _ = PartitionFile.load(directory);
     }
 
     /** Whether a folder has metadata, or belongs to a member that receives it. */

@@ -57,7 +57,7 @@ public final class MemberWatch {
     /** @param thread has no other tasks, because a check blocks; closing it ends the watch */
     public void start(Scheduler thread) {
         thread.after(0, this::check);
-        Scheduler.RepeatingTask unused = thread.every(CHECK_MILLIS, this::check);
+        Scheduler.RepeatingTask _ = thread.every(CHECK_MILLIS, this::check);
     }
 
     void check() {

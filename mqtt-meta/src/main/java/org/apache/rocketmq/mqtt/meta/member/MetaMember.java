@@ -267,7 +267,7 @@ public final class MetaMember implements AutoCloseable {
                 .filter(division -> !new LeaderTransfer(division).followers().isEmpty())
                 .isPresent();
         if (hasFollowers && machine.claimChecksums()) {
-            CompletionStage<Reply> unused = submit(MetaCodec.ENTRY.encode(StateChecksums.REQUEST))
+            CompletionStage<Reply> _ = submit(MetaCodec.ENTRY.encode(StateChecksums.REQUEST))
                     .whenComplete((reply, fault) -> LOG.debug("checksums requested", fault));
         }
     }

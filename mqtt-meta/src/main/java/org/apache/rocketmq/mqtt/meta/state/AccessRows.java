@@ -89,7 +89,7 @@ final class AccessRows {
     }
 
     static void markInstallationAsNew(StateTransaction transaction) {
-        Result unused = write(
+        var _ = write(
                 transaction, new Command.WriteAccess(AccessStore.RULES, List.of(new Edit(AccessStore.NEW_RULES, ""))));
     }
 

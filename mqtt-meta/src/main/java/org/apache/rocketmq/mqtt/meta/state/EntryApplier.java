@@ -77,7 +77,7 @@ final class EntryApplier {
         if (last instanceof Command.SetClockLag
                 || last instanceof Command.Restored
                 || last instanceof Command.RefuseGrowth) {
-            Result unused = apply(last, entry.sender());
+            var _ = apply(last, entry.sender());
             return apply(entry.withoutLast());
         }
         Reply repeated = senders.findReply(entry);
@@ -95,73 +95,69 @@ final class EntryApplier {
     }
 
     private Result apply(Command command, String sender) {
-        if (command instanceof Command.ClaimSession claim) {
-            return claim(claim, Claimer.CLIENT, sender);
-        } else if (command instanceof Command.WriteSession write) {
-            return sessions.write(write.claim(), write.changes(), List.of());
-        } else if (command instanceof Command.WriteProgress progress) {
-            return sessions.write(progress);
-        } else if (command instanceof Command.Subscribe subscribe) {
-            return sessions.write(subscribe.claim(), subscribe.changes(), subscribe.routes());
-        } else if (command instanceof Command.ReleaseSession release) {
-            return sessions.release(release.claim(), release.last());
-        } else if (command instanceof Command.EndSession end) {
-            Result refusal = nodes.refusal(end.node(), sender);
-            return refusal == null ? sessions.end(end) : refusal;
-        } else if (command instanceof Command.WillPublished published) {
-            wills.published(published.claim().epoch());
-            return Result.DONE;
-        } else if (command instanceof Command.PutRetained put) {
-            return retained.put(put.message());
-        } else if (command instanceof Command.Retain retain) {
-            if (tenants.refusal(retain.message().topic().value()) != null) {
-                return Result.DONE; // as if it had been removed with the others
+        return switch (command) {
+            case Command.ClaimSession claim -> claim(claim, Claimer.CLIENT, sender);
+            case Command.WriteSession write -> sessions.write(write.claim(), write.changes(), List.of());
+            case Command.WriteProgress progress -> sessions.write(progress);
+            case Command.Subscribe subscribe ->
+                sessions.write(subscribe.claim(), subscribe.changes(), subscribe.routes());
+            case Command.ReleaseSession release -> sessions.release(release.claim(), release.last());
+            case Command.EndSession end -> {
+                Result refusal = nodes.refusal(end.node(), sender);
+                yield refusal == null ? sessions.end(end) : refusal;
             }
-            Result refusal = refusalOfForeign(retain, sender);
-            return refusal == null ? retained.put(retain) : refusal;
-        } else if (command instanceof Command.SaveBookmarks save) {
-            return save(save.bookmarks());
-        } else if (command instanceof Command.SaveOfDuty save) {
-            Result refusal = nodes.dutyRefusal(save.duty(), new DutyRow(save.node(), save.incarnation()));
-            return refusal == null ? save(save.bookmarks()) : refusal;
-        } else if (command instanceof Command.SaveBookmarksIf save) {
-            Result refusal = tenants.refusal(save.bookmarks());
-            return refusal == null ? saveIf(save.expected(), save.bookmarks()) : refusal;
-        } else if (command instanceof Command.WriteAccess write) {
-            return tenants.write(write);
-        } else if (command instanceof Command.AddRoutes add) {
-            return route(add.node(), sender, add.filters(), true);
-        } else if (command instanceof Command.RemoveRoutes remove) {
-            return route(remove.node(), sender, remove.filters(), false);
-        } else if (command instanceof Command.JoinNode join) {
-            Result joined = join(join, sender);
-            if (joined instanceof Result.Done) {
-                bookmarks.joinedAlone();
+            case Command.WillPublished published -> {
+                wills.published(published.claim().epoch());
+                yield Result.DONE;
             }
-            return joined;
-        } else if (command instanceof Command.JoinGroup join) {
-            return bookmarks.isAsChecked(join) ? join(join.join(), sender) : PartitionBookmarks.REPLACED;
-        } else if (command instanceof Command.RenewNode renew) {
-            return nodes.renew(renew.node(), renew.incarnation());
-        } else if (command instanceof Command.LeaveNode leave) {
-            return nodes.leave(leave.node(), leave.incarnation());
-        } else if (command instanceof Command.TakeDuty take) {
-            return nodes.takeDuty(take.duty(), new DutyRow(take.node(), take.incarnation()));
-        } else if (command instanceof Command.ReleaseDuty release) {
-            return nodes.releaseDuty(release.duty(), new DutyRow(release.node(), release.incarnation()));
-        } else if (command instanceof Command.ExpireNodes expire) {
-            retained.deleteOldRemovals(REMOVALS);
-            retained.deleteExpired(REMOVALS);
-            fillIndexes();
-            TimetableRows.forgetOld(transaction, REMOVALS);
-            foreign.forgetOld(REMOVALS);
-            counted.endReservations();
-            counted.countOlderClaims();
-            return nodes.expire(expire.deadlineMillis());
-        } else if (command instanceof Command.ExpireSessions expire) {
-            return new Result.Expired(nodes.expireSessions(expire.disconnectedBeforeMillis(), expire.most()));
-        }
-        return applyToTransit(command, sender);
+            case Command.PutRetained put -> retained.put(put.message());
+            case Command.Retain retain -> {
+                if (tenants.refusal(retain.message().topic().value()) != null) {
+                    yield Result.DONE; // as if it had been removed with the others
+                }
+                Result refusal = refusalOfForeign(retain, sender);
+                yield refusal == null ? retained.put(retain) : refusal;
+            }
+            case Command.SaveBookmarks save -> save(save.bookmarks());
+            case Command.SaveOfDuty save -> {
+                Result refusal = nodes.dutyRefusal(save.duty(), new DutyRow(save.node(), save.incarnation()));
+                yield refusal == null ? save(save.bookmarks()) : refusal;
+            }
+            case Command.SaveBookmarksIf save -> {
+                Result refusal = tenants.refusal(save.bookmarks());
+                yield refusal == null ? saveIf(save.expected(), save.bookmarks()) : refusal;
+            }
+            case Command.WriteAccess write -> tenants.write(write);
+            case Command.AddRoutes add -> route(add.node(), sender, add.filters(), true);
+            case Command.RemoveRoutes remove -> route(remove.node(), sender, remove.filters(), false);
+            case Command.JoinNode join -> {
+                Result joined = join(join, sender);
+                if (joined instanceof Result.Done) {
+                    bookmarks.joinedAlone();
+                }
+                yield joined;
+            }
+            case Command.JoinGroup join ->
+                bookmarks.isAsChecked(join) ? join(join.join(), sender) : PartitionBookmarks.REPLACED;
+            case Command.RenewNode renew -> nodes.renew(renew.node(), renew.incarnation());
+            case Command.LeaveNode leave -> nodes.leave(leave.node(), leave.incarnation());
+            case Command.TakeDuty take -> nodes.takeDuty(take.duty(), new DutyRow(take.node(), take.incarnation()));
+            case Command.ReleaseDuty release ->
+                nodes.releaseDuty(release.duty(), new DutyRow(release.node(), release.incarnation()));
+            case Command.ExpireNodes expire -> {
+                retained.deleteOldRemovals(REMOVALS);
+                retained.deleteExpired(REMOVALS);
+                fillIndexes();
+                TimetableRows.forgetOld(transaction, REMOVALS);
+                foreign.forgetOld(REMOVALS);
+                counted.endReservations();
+                counted.countOlderClaims();
+                yield nodes.expire(expire.deadlineMillis());
+            }
+            case Command.ExpireSessions expire ->
+                new Result.Expired(nodes.expireSessions(expire.disconnectedBeforeMillis(), expire.most()));
+            default -> applyToTransit(command, sender);
+        };
     }
 
     private Result join(Command.JoinNode join, String sender) {
@@ -199,111 +195,105 @@ final class EntryApplier {
     }
 
     private Result applyToTransit(Command command, String sender) {
-        if (command instanceof Command.OvertakeSession overtake) {
-            return claim(overtake.claim(), Claimer.CLIENT_THAT_HAS_WAITED, sender);
-        } else if (command instanceof Command.ClaimForOperator edit) {
-            return claim(edit.claim(), Claimer.OPERATOR, sender);
-        } else if (command instanceof Command.ParkSession park) {
-            return transits.park(park, true, true);
-        } else if (command instanceof Command.ParkStep step) {
-            return transits.park(step.park(), step.isFirst(), step.isLast());
-        } else if (command instanceof Command.UnparkSession unpark) {
-            Result refusal = nodes.refusal(unpark.node(), sender);
-            return refusal == null ? transits.unpark(unpark) : refusal;
-        } else if (command instanceof Command.AbandonUnpark abandon) {
-            Result refusal = nodes.refusal(abandon.node(), sender);
-            return refusal == null ? transits.abandon(abandon) : refusal;
-        } else if (command instanceof Command.DelayWill delay) {
-            return transits.delayWill(delay);
-        } else if (command instanceof Command.DiscardWill discard) {
-            return sessions.discardWill(discard.claim());
-        } else if (command instanceof Command.PassWill pass) {
-            return sessions.passWill(pass);
-        }
-        return applyToTimetable(command, sender);
+        return switch (command) {
+            case Command.OvertakeSession overtake -> claim(overtake.claim(), Claimer.CLIENT_THAT_HAS_WAITED, sender);
+            case Command.ClaimForOperator edit -> claim(edit.claim(), Claimer.OPERATOR, sender);
+            case Command.ParkSession park -> transits.park(park, true, true);
+            case Command.ParkStep step -> transits.park(step.park(), step.isFirst(), step.isLast());
+            case Command.UnparkSession unpark -> {
+                Result refusal = nodes.refusal(unpark.node(), sender);
+                yield refusal == null ? transits.unpark(unpark) : refusal;
+            }
+            case Command.AbandonUnpark abandon -> {
+                Result refusal = nodes.refusal(abandon.node(), sender);
+                yield refusal == null ? transits.abandon(abandon) : refusal;
+            }
+            case Command.DelayWill delay -> transits.delayWill(delay);
+            case Command.DiscardWill discard -> sessions.discardWill(discard.claim());
+            case Command.PassWill pass -> sessions.passWill(pass);
+            default -> applyToTimetable(command, sender);
+        };
     }
 
     private Result applyToTimetable(Command command, String sender) {
-        if (command instanceof Command.AddTimed add) {
-            Result refusal = tenants.refusal(add.entry().message().topic().value());
-            return refusal == null ? timetable(add.timetable()).add(add.entry(), add.quota()) : refusal;
-        } else if (command instanceof Command.CancelTimed cancel) {
-            return timetable(cancel.timetable()).cancel(cancel.id());
-        } else if (command instanceof Command.BeginTimed begin) {
-            Result refusal = nodes.dutyRefusal(begin.timetable(), new DutyRow(begin.node(), begin.incarnation()));
-            return refusal == null ? timetable(begin.timetable()).begin(begin.ids()) : refusal;
-        } else if (command instanceof Command.FinishTimed finish) {
-            return timetable(finish.timetable()).finish(finish.id());
-        } else if (command instanceof Command.SetClockLag lag) {
-            transaction.setClockLag(lag.millis());
-            return Result.DONE;
-        } else if (command instanceof Command.SummarizeRoutes summarize) {
-            return routes.summarize(summarize.group());
-        } else if (command instanceof Command.Restored restored) {
-            if (transaction.restored(restored.backupTerm()) && bookmarks.restored()) {
-                nodes.endAll(); // gateways may still run, with the other partitions
+        return switch (command) {
+            case Command.AddTimed add -> {
+                Result refusal = tenants.refusal(add.entry().message().topic().value());
+                yield refusal == null ? timetable(add.timetable()).add(add.entry(), add.quota()) : refusal;
             }
-            return Result.DONE;
-        }
-        return applyToLimits(command, sender);
+            case Command.CancelTimed cancel -> timetable(cancel.timetable()).cancel(cancel.id());
+            case Command.BeginTimed begin -> {
+                Result refusal = nodes.dutyRefusal(begin.timetable(), new DutyRow(begin.node(), begin.incarnation()));
+                yield refusal == null ? timetable(begin.timetable()).begin(begin.ids()) : refusal;
+            }
+            case Command.FinishTimed finish -> timetable(finish.timetable()).finish(finish.id());
+            case Command.SetClockLag lag -> {
+                transaction.setClockLag(lag.millis());
+                yield Result.DONE;
+            }
+            case Command.SummarizeRoutes summarize -> routes.summarize(summarize.group());
+            case Command.Restored restored -> {
+                if (transaction.restored(restored.backupTerm()) && bookmarks.restored()) {
+                    nodes.endAll(); // gateways may still run, with the other partitions
+                }
+                yield Result.DONE;
+            }
+            default -> applyToLimits(command, sender);
+        };
     }
 
     private Result applyToLimits(Command command, String sender) {
-        if (command instanceof Command.Reserve reserve) {
-            return counted.reserve(reserve);
-        } else if (command instanceof Command.EndReplay end) {
-            return counted.endReplay(end);
-        } else if (command instanceof Command.SetQuota set) {
-            Result refusal = nodes.hasFurtherPartitions()
-                    ? new Result.Refused(NodeRows.QUOTAS_OR_PARTITIONS)
-                    : tenants.refusal(set.user());
-            return refusal == null || set.limit() == null ? counted.set(set) : refusal;
-        } else if (command instanceof Command.ShareRates share) {
-            Result refusal = nodes.refusal(share.node(), sender);
-            return refusal == null ? new RateRows(transaction, counted.quotas()).share(share) : refusal;
-        } else if (command instanceof Command.RemoveTenant remove) {
-            Result refusal = nodes.refusal(remove.node(), sender);
-            return refusal == null ? tenants.remove(remove) : refusal;
-        } else if (command instanceof Command.LimitRetained limit) {
-            return retained.limit(limit.maxAge());
-        } else if (command instanceof Command.RefuseGrowth) {
-            transaction.refusesGrowth = true;
-            return Result.DONE;
-        } else if (command instanceof Command.ExpireRetained) {
-            return new Result.Expired(retained.deleteTooOld(REMOVALS));
-        }
-        return applyToPartitions(command, sender);
+        return switch (command) {
+            case Command.Reserve reserve -> counted.reserve(reserve);
+            case Command.EndReplay end -> counted.endReplay(end);
+            case Command.SetQuota set -> {
+                Result refusal = nodes.hasFurtherPartitions()
+                        ? new Result.Refused(NodeRows.QUOTAS_OR_PARTITIONS)
+                        : tenants.refusal(set.user());
+                yield refusal == null || set.limit() == null ? counted.set(set) : refusal;
+            }
+            case Command.ShareRates share -> {
+                Result refusal = nodes.refusal(share.node(), sender);
+                yield refusal == null ? new RateRows(transaction, counted.quotas()).share(share) : refusal;
+            }
+            case Command.RemoveTenant remove -> {
+                Result refusal = nodes.refusal(remove.node(), sender);
+                yield refusal == null ? tenants.remove(remove) : refusal;
+            }
+            case Command.LimitRetained limit -> retained.limit(limit.maxAge());
+            case Command.RefuseGrowth _ -> {
+                transaction.refusesGrowth = true;
+                yield Result.DONE;
+            }
+            case Command.ExpireRetained _ -> new Result.Expired(retained.deleteTooOld(REMOVALS));
+            default -> applyToPartitions(command, sender);
+        };
     }
 
     private Result applyToPartitions(Command command, String sender) {
-        if (command instanceof Command.Divide divide) {
-            // A sweep from before a restore has not seen all rows.
-            return divide.isSettled() && !nodes.hasJoined(sender) ? NOT_JOINED : homes.divide(divide);
-        } else if (command instanceof Command.ForgetAwaited) {
-            return nodes.hasJoined(sender) ? homes.forgetAwaited(REMOVALS) : NOT_JOINED;
-        } else if (command instanceof Command.DiscardSession discard) {
-            return homes.discard(discard);
-        } else if (command instanceof Command.LocateSession locate) {
-            return homes.locate(locate.client());
-        } else if (command instanceof Command.CopySession copy) {
-            return homes.copy(copy);
-        } else if (command instanceof Command.DropSession drop) {
-            return homes.drop(drop);
-        } else if (command instanceof Command.SettleSession settle) {
-            return homes.settle(settle);
-        } else if (command instanceof Command.CopyRetained copy) {
-            Result refusal = bookmarks.refusalOfCopy();
-            Result result = refusal == null ? retained.copy(copy.retained()) : refusal;
-            return result instanceof Result.Done ? bookmarks.copied() : result;
-        } else if (command instanceof Command.DropRetained drop) {
-            bookmarks.handedOver(drop.copy());
-            return retained.drop(drop.topic());
-        } else if (command instanceof Command.HoldTaken hold) {
-            return foreign.hold(hold);
-        } else if (command instanceof Command.ForgetTaken forget) {
-            return foreign.forget(forget.claim());
-        }
-        throw new IllegalArgumentException("command without a meaning: " + command);
+        return switch (command) {
+            case Command.Divide divide ->
+                // A sweep from before a restore has not seen all rows.
+                divide.isSettled() && !nodes.hasJoined(sender) ? NOT_JOINED : homes.divide(divide);
+            case Command.ForgetAwaited _ -> nodes.hasJoined(sender) ? homes.forgetAwaited(REMOVALS) : NOT_JOINED;
+            case Command.DiscardSession discard -> homes.discard(discard);
+            case Command.LocateSession locate -> homes.locate(locate.client());
+            case Command.CopySession copy -> homes.copy(copy);
+            case Command.DropSession drop -> homes.drop(drop);
+            case Command.SettleSession settle -> homes.settle(settle);
+            case Command.CopyRetained copy -> {
+                Result refusal = bookmarks.refusalOfCopy();
+                Result result = refusal == null ? retained.copy(copy.retained()) : refusal;
+                yield result instanceof Result.Done ? bookmarks.copied() : result;
+            }
+            case Command.DropRetained drop -> {
+                bookmarks.handedOver(drop.copy());
+                yield retained.drop(drop.topic());
+            }
+            case Command.HoldTaken hold -> foreign.hold(hold);
+            case Command.ForgetTaken forget -> foreign.forget(forget.claim());
+            default -> throw new IllegalArgumentException("command without a meaning: " + command);
+        };
     }
 
     private TimetableRows timetable(String name) {

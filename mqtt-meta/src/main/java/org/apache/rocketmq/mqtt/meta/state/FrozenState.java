@@ -88,6 +88,6 @@ public final class FrozenState implements AutoCloseable {
 
     @Override
     public void close() {
-        boolean unused = ifOpen.test(snapshot::close);
+        boolean _ = ifOpen.test(snapshot::close);
     }
 }

@@ -279,7 +279,7 @@ public final class MetaState implements AutoCloseable {
 
     /** See {@link Storage#limitRewrites}. No effect on a closed state. */
     public void limitRewrites(long roomBytes) {
-        boolean unused = ifOpen(() -> storage.limitRewrites(roomBytes));
+        boolean _ = ifOpen(() -> storage.limitRewrites(roomBytes));
     }
 
     /** Registers a listener for entries that may change answers about routes. It must not block. */

@@ -37,59 +37,39 @@ record QueryHandler(
         DecodedNodes nodes) {
 
     Answer answer(Query query) {
-        if (query instanceof Query.FindRetained find) {
-            return get(find);
-        } else if (query instanceof Query.FindRetainedTopics find) {
-            return getAll(find);
-        } else if (query instanceof Query.LoadBookmarks load) {
-            return bookmarks(load.prefix());
-        } else if (query instanceof Query.FindAccess find) {
-            return AccessRows.find(store, find);
-        } else if (query instanceof Query.ListAccess list) {
-            return AccessRows.list(store, list);
-        } else if (query instanceof Query.ReadAccessLog read) {
-            return AccessRows.logAfter(store, read.after());
-        } else if (query instanceof Query.RouteChanges changes) {
-            return routes(changes);
-        } else if (query instanceof Query.FindRoutes find) {
-            return new RouteQueries(store).find(find);
-        } else if (query instanceof Query.DueWills wills) {
-            return wills(wills);
-        } else if (query instanceof Query.FindDueWill find) {
-            return will(find);
-        } else if (query instanceof Query.WhichWillsAreDue which) {
-            return new Answer.Epochs(which.epochs().stream()
-                    .filter(epoch -> store.get(Table.DUE, Keys.of(epoch)) != null)
-                    .toList());
-        } else if (query instanceof Query.FindLateEnd find) {
-            return new Answer.LateEnd(lateEnds.find(find.epoch()));
-        } else if (query instanceof Query.Status) {
-            return new Answer.StatusCounts(
-                    head.sessions, head.claims, head.retained, head.routes, head.nodes, head.dueWills, head.index);
-        } else if (query instanceof Query.Cluster) {
-            return cluster();
-        } else if (query instanceof Query.FindClient find) {
-            return new ClientQueries(store).find(find, progress);
-        } else if (query instanceof Query.ReadParts read) {
-            return SessionPartRows.page(store, read);
-        } else if (query instanceof Query.ListClients list) {
-            return new ClientQueries(store).list(list);
-        } else if (query instanceof Query.ListLeaving list) {
-            return new LeavingQueries(store, head).list(list);
-        } else if (query instanceof Query.ListLeavingRetained list) {
-            return new LeavingQueries(store, head).list(list);
-        } else if (query instanceof Query.FindLeavingRetained find) {
-            return new LeavingQueries(store, head).find(find.topic());
-        } else if (query instanceof Query.ListTimed list) {
-            return new TimetableQueries(store, new TimetableKeys(list.timetable())).list(list);
-        } else if (query instanceof Query.FindTimed find) {
-            return new TimetableQueries(store, new TimetableKeys(find.timetable())).find(find.id());
-        } else if (query instanceof Query.ListQuotas list) {
-            return new QuotaQueries(store).list(list, head);
-        } else if (query instanceof Query.QuotaRefusals) {
-            return new QuotaQueries(store).refusals();
-        }
-        throw new IllegalArgumentException("query without a meaning: " + query);
+        return switch (query) {
+            case Query.FindRetained find -> get(find);
+            case Query.FindRetainedTopics find -> getAll(find);
+            case Query.LoadBookmarks load -> bookmarks(load.prefix());
+            case Query.FindAccess find -> AccessRows.find(store, find);
+            case Query.ListAccess list -> AccessRows.list(store, list);
+            case Query.ReadAccessLog read -> AccessRows.logAfter(store, read.after());
+            case Query.RouteChanges changes -> routes(changes);
+            case Query.FindRoutes find -> new RouteQueries(store).find(find);
+            case Query.DueWills wills -> wills(wills);
+            case Query.FindDueWill find -> will(find);
+            case Query.WhichWillsAreDue which ->
+                new Answer.Epochs(which.epochs().stream()
+                        .filter(epoch -> store.get(Table.DUE, Keys.of(epoch)) != null)
+                        .toList());
+            case Query.FindLateEnd find -> new Answer.LateEnd(lateEnds.find(find.epoch()));
+            case Query.Status _ ->
+                new Answer.StatusCounts(
+                        head.sessions, head.claims, head.retained, head.routes, head.nodes, head.dueWills, head.index);
+            case Query.Cluster _ -> cluster();
+            case Query.FindClient find -> new ClientQueries(store).find(find, progress);
+            case Query.ReadParts read -> SessionPartRows.page(store, read);
+            case Query.ListClients list -> new ClientQueries(store).list(list);
+            case Query.ListLeaving list -> new LeavingQueries(store, head).list(list);
+            case Query.ListLeavingRetained list -> new LeavingQueries(store, head).list(list);
+            case Query.FindLeavingRetained find -> new LeavingQueries(store, head).find(find.topic());
+            case Query.ListTimed list -> new TimetableQueries(store, new TimetableKeys(list.timetable())).list(list);
+            case Query.FindTimed find ->
+                new TimetableQueries(store, new TimetableKeys(find.timetable())).find(find.id());
+            case Query.ListQuotas list -> new QuotaQueries(store).list(list, head);
+            case Query.QuotaRefusals _ -> new QuotaQueries(store).refusals();
+            default -> throw new IllegalArgumentException("query without a meaning: " + query);
+        };
     }
 
     /** Filters with wildcards need a {@link WildcardSearch}. */

@@ -400,7 +400,7 @@ record SessionRows(
         if (transaction.head.uses(Feature.FLEETS) && !(row.transit() instanceof Transit.Drained)) {
             row = row.with(new Transit.Lapsed(node));
         }
-        DueWill unused = endWithWill(client, row, List.of(), newNode.apply(row.epoch()), true);
+        var _ = endWithWill(client, row, List.of(), newNode.apply(row.epoch()), true);
     }
 
     /** Does what is due for claims without a node: ends parked ones, publishes delayed wills, deletes expired sessions. */
@@ -417,11 +417,11 @@ record SessionRows(
         }
         claims.deleteKeys(client, row);
         if (row.isParked()) {
-            DueWill unused = endWithWill(client, row, List.of(), newNode.apply(row.epoch()), true);
+            var _ = endWithWill(client, row, List.of(), newNode.apply(row.epoch()), true);
             return;
         }
         if (row.will() != null && row.isWillDue(transaction.nowMillis)) {
-            DueWill unused = makeDue(client, row, newNode.apply(row.epoch()), true);
+            var _ = makeDue(client, row, newNode.apply(row.epoch()), true);
             row = row.withoutWill();
         }
         if (row.clean() || row.hasExpired(transaction.nowMillis)) {
@@ -444,7 +444,7 @@ record SessionRows(
             claims.deleteKeys(client, row);
             // the delay of a will can be longer than sessions are kept
             if (row.will() != null && !row.awaitsReturn(transaction.nowMillis)) {
-                DueWill unused = makeDue(client, row, newNode.apply(row.epoch()), true);
+                var _ = makeDue(client, row, newNode.apply(row.epoch()), true);
             }
             deleteSession(client, row);
             keepOnlyWill(client, row);

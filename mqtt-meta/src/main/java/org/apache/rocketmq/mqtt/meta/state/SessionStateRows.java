@@ -55,7 +55,7 @@ record SessionStateRows(StateTransaction transaction, RouteRows routes, Progress
 
     void change(ClientId client, List<SessionChange> changes) {
         if (!changes.isEmpty()) {
-            SessionRow unused = update(
+            SessionRow _ = update(
                     client,
                     changes.stream().flatMap(change -> SessionParts.namesIn(change).stream()),
                     state -> state.after(changes));

@@ -193,7 +193,7 @@ record TenantRemoval(StateTransaction transaction, SessionRows sessions, Retaine
 
     private void removeRetained(byte[] key) {
         TopicName topic = new TopicName(Keys.text(key));
-        Result unused = retained.put(new Message(topic, Payload.EMPTY, Qos.AT_MOST_ONCE, true, null));
+        var _ = retained.put(new Message(topic, Payload.EMPTY, Qos.AT_MOST_ONCE, true, null));
         quotas().release(QuotaKind.RETAINED_BYTES, topic.value());
     }
 
@@ -207,7 +207,7 @@ record TenantRemoval(StateTransaction transaction, SessionRows sessions, Retaine
         List<Edit> edits = keys.stream()
                 .map(key -> new Edit(textAfter(AccessRows.key(kind, ""), key), null))
                 .toList();
-        Result unused = AccessRows.write(transaction, new Command.WriteAccess(kind, edits));
+        var _ = AccessRows.write(transaction, new Command.WriteAccess(kind, edits));
     }
 
     private void release(Tenant tenant, QuotaKind kind, byte[] key) {

@@ -9,7 +9,6 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Result;
@@ -89,7 +88,7 @@ record TransitRows(
                 && command.node().equals(row.node())
                 && row.transit() instanceof Transit.Arrived arrived
                 && arrived.attempt() == command.attempt()) {
-            DueWill unused = sessions.endWithWill(command.client(), row, List.of(), command.node(), true);
+            var _ = sessions.endWithWill(command.client(), row, List.of(), command.node(), true);
         }
         return Result.DONE;
     }

@@ -116,6 +116,6 @@ public final class WildcardSearch implements AutoCloseable {
 
     @Override
     public void close() {
-        boolean unused = ifOpen.test(snapshot::close);
+        boolean _ = ifOpen.test(snapshot::close);
     }
 }

@@ -166,7 +166,7 @@ final class NodeLeaseTest {
             if (untried.takeFirstAttempt(will) && !untried.takeFirstAttempt(will)) {
                 firstAttempts.add(will);
             }
-            CompletionStage<Void> unused = node.wills().published(will);
+            var _ = node.wills().published(will);
         });
         return firstAttempts;
     }

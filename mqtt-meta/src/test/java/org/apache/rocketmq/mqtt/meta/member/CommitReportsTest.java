@@ -48,7 +48,7 @@ final class CommitReportsTest {
         }
         CompletableFuture<Boolean> disk = new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MINUTES);
         CodeInjectionForTesting.put(
-                WRITER_BEGINS, (id, other, unused) -> RaftMembers.peerId(self).equals(id) && disk.join());
+                WRITER_BEGINS, (id, other, _) -> RaftMembers.peerId(self).equals(id) && disk.join());
         try (MetaMember member = new MetaMember(settings, Host.system())) {
             member.begin();
             PartitionInfo partition = Awaitility.await()

@@ -77,7 +77,7 @@ final class UnreadyLeaderTest {
     private static boolean leads(RaftServer.Division wanted, RaftServer.Division other) throws IOException {
         if (other.getInfo().isLeader()) {
             RaftPeerId next = other.getInfo().isLeaderReady() ? wanted.getId() : null; // null: it only steps down
-            CompletableFuture<RaftClientReply> unused = other.getRaftServer()
+            var _ = other.getRaftServer()
                     .transferLeadershipAsync(new TransferLeadershipRequest(
                             ClientId.randomId(), other.getId(), other.getGroup().getGroupId(), 1, next, 1_000));
         }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Query;
@@ -25,7 +24,7 @@ final class ClientQueriesTest extends StateTestBase {
 
     private void connect(String node, String... clients) {
         for (String client : clients) {
-            SessionStore.Claimed unused = writer.claim(node, client, false, null);
+            var _ = writer.claim(node, client, false, null);
         }
     }
 

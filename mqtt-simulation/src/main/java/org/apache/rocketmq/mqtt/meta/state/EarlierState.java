@@ -19,7 +19,7 @@ public final class EarlierState {
             transaction.head.revision = counters.routeRevision();
             transaction.head.clusterState = counters.clusterRevision();
             bookmarks.forEach((name, value) -> transaction.put(Table.BOOKMARKS, Keys.of(name), value));
-            StateHeader unused = transaction.commit();
+            var _ = transaction.commit();
         }
     }
 }

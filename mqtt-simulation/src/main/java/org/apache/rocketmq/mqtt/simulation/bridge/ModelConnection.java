@@ -64,7 +64,7 @@ final class ModelConnection implements RemoteClient.Connection {
                 server.connect(connection);
             }
         });
-        Future<?> unused = client.host().after(CONNECT_LIMIT, () -> {
+        Future<?> _ = client.host().after(CONNECT_LIMIT, () -> {
             if (!connection.isConnected) {
                 connection.end("no answer");
             }
@@ -109,7 +109,7 @@ final class ModelConnection implements RemoteClient.Connection {
         } else if (!hasEnded) {
             hasHeard = false;
             toServer(() -> toClient(() -> {}));
-            Future<?> unused = client.host().after(KEEP_ALIVE, this::keepAlive);
+            Future<?> _ = client.host().after(KEEP_ALIVE, this::keepAlive);
         }
     }
 
@@ -171,7 +171,7 @@ final class ModelConnection implements RemoteClient.Connection {
 
     /** The server's machine answers for a process that has ended. */
     void reset() {
-        Future<?> unused = client.host().after(Duration.ofMillis(1), () -> end("connection reset"));
+        Future<?> _ = client.host().after(Duration.ofMillis(1), () -> end("connection reset"));
     }
 
     private void end(String reason) {

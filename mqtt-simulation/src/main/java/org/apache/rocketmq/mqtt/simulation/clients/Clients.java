@@ -49,34 +49,25 @@ public final class Clients {
     }
 
     private void run(Action action) {
-        if (action instanceof Action.Connect connect) {
-            client(connect.client()).connect();
-        } else if (action instanceof Action.Leave leave) {
-            client(leave.client()).leave(leave);
-        } else if (action instanceof Action.Subscribe subscribe) {
-            client(subscribe.client())
-                    .subscribe(
-                            subscribe.filter(),
-                            subscribe.qos(),
-                            () -> subscribe.then().forEach(this::perform));
-        } else if (action instanceof Action.Unsubscribe unsubscribe) {
-            ((Device) client(unsubscribe.client())).unsubscribe(unsubscribe.filter());
-        } else if (action instanceof Action.Answer answer) {
-            ((Device) client(answer.client())).answer = answer.content();
-        } else if (action instanceof Action.Publish publish) {
-            client(publish.client()).publish(publish.content());
-        } else if (action instanceof Action.PublishJobs jobs) {
-            jobs.rejections().forEach(((JobService) client(jobs.client()))::publishJob);
-        } else if (action instanceof Action.PublishParcels parcels) {
-            ((ParcelService) client(parcels.client())).publishParcels(parcels);
-        } else if (action instanceof Action.Rebind rebind) {
-            ((ParcelService) client(rebind.client())).change(rebind);
-        } else if (action instanceof Action.Stall stall) {
-            client(stall.client()).stall(stall);
-        } else if (action instanceof Action.Send send) {
-            service.send(send.content());
-        } else {
-            ((Action.Together) action).actions().forEach(this::run);
+        switch (action) {
+            case Action.Connect connect -> client(connect.client()).connect();
+            case Action.Leave leave -> client(leave.client()).leave(leave);
+            case Action.Subscribe subscribe ->
+                client(subscribe.client())
+                        .subscribe(
+                                subscribe.filter(),
+                                subscribe.qos(),
+                                () -> subscribe.then().forEach(this::perform));
+            case Action.Unsubscribe unsubscribe ->
+                ((Device) client(unsubscribe.client())).unsubscribe(unsubscribe.filter());
+            case Action.Answer answer -> ((Device) client(answer.client())).answer = answer.content();
+            case Action.Publish publish -> client(publish.client()).publish(publish.content());
+            case Action.PublishJobs jobs -> jobs.rejections().forEach(((JobService) client(jobs.client()))::publishJob);
+            case Action.PublishParcels parcels -> ((ParcelService) client(parcels.client())).publishParcels(parcels);
+            case Action.Rebind rebind -> ((ParcelService) client(rebind.client())).change(rebind);
+            case Action.Stall stall -> client(stall.client()).stall(stall);
+            case Action.Send send -> service.send(send.content());
+            default -> ((Action.Together) action).actions().forEach(this::run);
         }
     }
 

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.simulation.clients;
 
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.History;
@@ -20,7 +19,7 @@ record Environment(SimProcess process, Sockets sockets, Endpoints endpoints, His
     }
 
     void after(long millis, Runnable task) {
-        Future<?> unused = process.loop().schedule(task, millis, TimeUnit.MILLISECONDS);
+        var _ = process.loop().schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 
     void note(Profile client, String event) {

@@ -74,7 +74,7 @@ abstract class Link<P> extends SimpleChannelInboundHandler<P> {
     }
     /** Packets of one event leave in one segment. */
     final void write(Object packet) {
-        ChannelFuture unused = channel().write(packet, channel().voidPromise());
+        var _ = channel().write(packet, channel().voidPromise());
         if (!flushing) {
             flushing = true;
             channel().eventLoop().execute(() -> {
@@ -101,13 +101,14 @@ abstract class Link<P> extends SimpleChannelInboundHandler<P> {
     final void leave(Connection.End how) {
         environment.note(connection.client, "leaves: " + how);
         connection.end(how, environment.now());
-        if (how == Connection.End.DISCONNECTED) {
-            resume();
-            disconnect();
-        } else if (how == Connection.End.CLOSED) {
-            close();
-        } else if (how == Connection.End.SILENT) {
-            stopReading(true);
+        switch (how) {
+            case Connection.End.DISCONNECTED -> {
+                resume();
+                disconnect();
+            }
+            case Connection.End.CLOSED -> close();
+            case Connection.End.SILENT -> stopReading(true);
+            default -> {}
         }
     }
 
@@ -122,7 +123,7 @@ abstract class Link<P> extends SimpleChannelInboundHandler<P> {
     }
 
     final void close() {
-        ChannelFuture unused = channel().flush().close();
+        var _ = channel().flush().close();
     }
 
     @Override

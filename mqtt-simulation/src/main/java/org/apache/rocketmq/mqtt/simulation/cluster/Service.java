@@ -124,7 +124,7 @@ public final class Service<T> {
 
     /** Continues outside the process, unless it has ended meanwhile. */
     private void afterwards(SimProcess working, CompletionStage<T> work, Consumer<T> next) {
-        CompletionStage<?> unused = work.handle((result, fault) -> world.after(Duration.ZERO, () -> {
+        CompletionStage<?> _ = work.handle((result, fault) -> world.after(Duration.ZERO, () -> {
             if (!working.isAlive()) {
                 return;
             }

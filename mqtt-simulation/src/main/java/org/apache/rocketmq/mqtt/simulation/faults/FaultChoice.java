@@ -2,8 +2,8 @@
 package org.apache.rocketmq.mqtt.simulation.faults;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.random.RandomGenerator;

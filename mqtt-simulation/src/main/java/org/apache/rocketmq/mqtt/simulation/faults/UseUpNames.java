@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.simulation.faults;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 
 /**
@@ -23,7 +22,7 @@ public record UseUpNames(Duration at, int broker, int buckets, Duration lasts) i
         String bookmark = bookmarkOf(broker);
         for (int i = 0; i < cluster.gatewayCount(); i++) {
             cluster.gateway(i).tell(gateway -> {
-                CompletionStage<Boolean> unused = gateway.metadata()
+                var _ = gateway.metadata()
                         .bookmarks()
                         .saveIf(Map.of(bookmark, -1L), Map.of(bookmark, 0L, bookmark + "/buckets", (long) buckets));
             });

@@ -72,7 +72,7 @@ final class Coroutine {
     private boolean suspend(CompletableFuture<?> until, Duration limit) {
         if (!unwinding) {
             Future<?> timeout = loop.schedule(this::resume, TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
-            Future<?> unused = until.whenComplete((value, fault) -> {
+            Future<?> _ = until.whenComplete((value, fault) -> {
                 if (timeout.cancel(false)) {
                     loop.execute(this::resume);
                 }

@@ -332,7 +332,7 @@ public final class SimLoop extends AbstractEventExecutor implements EventLoop {
     @Override
     public boolean awaitTermination(long limit, TimeUnit unit) {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        Future<?> unused = terminated.addListener(done -> ended.complete(true));
+        Future<?> _ = terminated.addListener(done -> ended.complete(true));
         return Coroutine.block(world, ended, Duration.ofNanos(unit.toNanos(limit)));
     }
 

@@ -26,7 +26,7 @@ final class SimLoops extends AbstractEventExecutorGroup implements EventLoopGrou
     SimLoops(List<SimLoop> loops) {
         this.loops = loops;
         for (SimLoop loop : loops) {
-            Future<?> unused = loop.terminationFuture().addListener(done -> {
+            Future<?> _ = loop.terminationFuture().addListener(done -> {
                 if (isTerminated()) {
                     terminated.trySuccess(true);
                 }
@@ -68,7 +68,7 @@ final class SimLoops extends AbstractEventExecutorGroup implements EventLoopGrou
     @Override
     public Future<?> shutdownGracefully(long quiet, long limit, TimeUnit unit) {
         for (SimLoop loop : loops) {
-            Future<?> unused = loop.shutdownGracefully(quiet, limit, unit);
+            var _ = loop.shutdownGracefully(quiet, limit, unit);
         }
         return terminated;
     }

@@ -10,7 +10,6 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** Requests and answers between a gateway and a member, in place of gRPC: a number, a word and bytes. */
@@ -31,7 +30,7 @@ final class Frames {
                 .writeInt(id)
                 .writeByte(kind.length());
         frame.writeCharSequence(kind, StandardCharsets.US_ASCII);
-        Future<?> unused = channel.writeAndFlush(frame.writeBytes(content));
+        var _ = channel.writeAndFlush(frame.writeBytes(content));
     }
 
     static void answer(Channel channel, int id, byte @Nullable [] answer, @Nullable Throwable fault) {
@@ -57,7 +56,7 @@ final class Frames {
                     @Override
                     public void exceptionCaught(ChannelHandlerContext context, Throwable fault) {
                         if (fault instanceof IOException) {
-                            Future<?> unused = context.close();
+                            var _ = context.close();
                         } else {
                             context.fireExceptionCaught(fault);
                         }

@@ -91,7 +91,7 @@ final class RaftServer {
     }
 
     void after(long millis, Runnable task) {
-        Future<?> unused = host.after(Duration.ofMillis(millis), task);
+        var _ = host.after(Duration.ofMillis(millis), task);
     }
 
     long millisSince(long nanos) {
@@ -290,7 +290,7 @@ final class RaftServer {
         int last = disk.last();
         long term = disk.termAt(last);
         Duration delay = disk.delay.plusNanos(Math.max(0, diskHangsUntil - host.nanos()));
-        Future<?> unused = host.after(delay.plusNanos(host.random().nextLong(200_000, 3_000_000)), () -> {
+        Future<?> _ = host.after(delay.plusNanos(host.random().nextLong(200_000, 3_000_000)), () -> {
             if (disk.has(last, term)) {
                 disk.flushed = Math.max(disk.flushed, last);
             }
@@ -336,8 +336,7 @@ final class RaftServer {
                 asked -> asked.ownReadIndex()
                         .whenComplete((index, fault) -> asked.send(self, receiver -> {
                             if (receiver.equals(this)) {
-                                boolean unused =
-                                        fault == null ? result.complete(index) : result.completeExceptionally(fault);
+                                var _ = fault == null ? result.complete(index) : result.completeExceptionally(fault);
                             }
                         })));
         return result;

@@ -82,7 +82,7 @@ final class SimLink implements MemberLink {
 
         void end() {
             hasEnded = true;
-            Future<?> unused = connected.channel().close();
+            var _ = connected.channel().close();
             while (!open.isEmpty()) {
                 open.pollFirstEntry().getValue().completeExceptionally(new IOException("no connection"));
             }

@@ -67,7 +67,7 @@ final class SimMember implements Replica.Member, RaftServer.StateMachine {
     }
 
     void listen(int port) {
-        Future<?> unused = sockets.listen(
+        Future<?> _ = sockets.listen(
                 port,
                 channel -> Frames.read(channel, (id, kind, request) -> {
                     if (process.world().nanos() < closedUntil) {

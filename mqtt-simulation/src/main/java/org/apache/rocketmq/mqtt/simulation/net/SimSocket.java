@@ -252,7 +252,7 @@ final class SimSocket extends SimChannel implements DuplexChannel {
                             () -> promise.tryFailure(new ConnectTimeoutException("connection timed out: " + remote)),
                             limit > 0 ? limit : Long.MAX_VALUE,
                             TimeUnit.MILLISECONDS);
-            Future<?> unused = promise.addListener(done -> {
+            Future<?> _ = promise.addListener(done -> {
                 timeout.cancel(false);
                 if (!done.isSuccess()) {
                     this.close(this.voidPromise());

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
 import java.util.TreeMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.apache.rocketmq.common.MixAll;
@@ -182,7 +181,7 @@ final class BrokerProcess {
     }
 
     void after(long nanos, Runnable task) {
-        Future<?> unused = process.loop().schedule(task, nanos, TimeUnit.NANOSECONDS);
+        var _ = process.loop().schedule(task, nanos, TimeUnit.NANOSECONDS);
     }
 
     void send(SimProcess to, Runnable onArrival) {

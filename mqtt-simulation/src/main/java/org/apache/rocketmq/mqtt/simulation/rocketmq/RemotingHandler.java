@@ -31,7 +31,7 @@ final class RemotingHandler extends SimpleChannelInboundHandler<RemotingCommand>
     }
 
     static void listen(SimNetwork network, SimProcess process, int port, Consumer<Request> server) {
-        ChannelFuture unused = network.of(process)
+        ChannelFuture _ = network.of(process)
                 .listen(
                         port,
                         channel -> channel.pipeline()
@@ -46,7 +46,7 @@ final class RemotingHandler extends SimpleChannelInboundHandler<RemotingCommand>
             if (context.channel().isActive()) {
                 answer.setOpaque(request.getOpaque());
                 answer.setSerializeTypeCurrentRPC(SerializeType.ROCKETMQ);
-                ChannelFuture unused = context.writeAndFlush(answer);
+                var _ = context.writeAndFlush(answer);
             }
         }));
     }
@@ -56,6 +56,6 @@ final class RemotingHandler extends SimpleChannelInboundHandler<RemotingCommand>
         if (!(cause instanceof IOException)) {
             world.fail("broker model", cause + " at " + Arrays.toString(cause.getStackTrace()));
         }
-        ChannelFuture unused = context.close();
+        var _ = context.close();
     }
 }

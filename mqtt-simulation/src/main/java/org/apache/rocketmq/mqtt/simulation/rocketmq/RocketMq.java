@@ -11,7 +11,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -219,6 +218,6 @@ public final class RocketMq {
     }
 
     void after(Duration time, Runnable task) {
-        Future<?> unused = world.after(time, task);
+        var _ = world.after(time, task);
     }
 }

@@ -40,7 +40,7 @@ final class ForwardMember {
     /** Adds the forward with the calls of the REST API. The operator may rely on it when a gateway lists it as running. */
     void add(Cluster cluster, LongFunction<Forward> ofVersion, Predicate<Forwarding.Status> isIt) {
         cluster.gateway(0).tell(gateway -> {
-            CompletionStage<Void> unused =
+            CompletionStage<Void> _ =
                     gateway.devices().forwards().put(ofVersion).thenRun(() -> awaitRunning(cluster, isIt));
         });
     }
@@ -52,7 +52,7 @@ final class ForwardMember {
         for (int i = 0; i < cluster.gatewayCount(); i++) {
             cluster.gateway(i).tell(gateway -> {
                 Forwarding forwarding = gateway.devices().forwarding().get();
-                CompletionStage<Void> unused = forwarding
+                CompletionStage<Void> _ = forwarding
                         .reload()
                         .thenCompose(loaded -> forwarding.running())
                         .thenAccept(running -> {

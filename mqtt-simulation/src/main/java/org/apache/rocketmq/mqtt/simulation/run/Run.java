@@ -164,23 +164,28 @@ public final class Run {
     }
 
     private void perform(Step step, Clients clients, FaultLog faults) {
-        if (step instanceof Fault fault) {
-            world.note("FAULT " + fault);
-            counts.merge("faults", 1L, Long::sum);
-            fault.inject(cluster, faults);
-        } else if (step instanceof AddBridge added) {
-            world.note("STEP " + step);
-            bridge = new BridgeScene(added, cluster, clients.history(), faults::disturbances);
-            bridge.begin();
-        } else if (step instanceof AddForward forward) {
-            world.note("STEP " + step);
-            forward.perform(cluster, clients.history());
-        } else {
-            world.note("STEP " + step);
-            Action action = ((ClientStep) step).action();
-            clients.perform(action);
-            if (twins != null) {
-                Twins.copyOf(action).forEach(twins::perform);
+        switch (step) {
+            case Fault fault -> {
+                world.note("FAULT " + fault);
+                counts.merge("faults", 1L, Long::sum);
+                fault.inject(cluster, faults);
+            }
+            case AddBridge added -> {
+                world.note("STEP " + step);
+                bridge = new BridgeScene(added, cluster, clients.history(), faults::disturbances);
+                bridge.begin();
+            }
+            case AddForward forward -> {
+                world.note("STEP " + step);
+                forward.perform(cluster, clients.history());
+            }
+            default -> {
+                world.note("STEP " + step);
+                Action action = ((ClientStep) step).action();
+                clients.perform(action);
+                if (twins != null) {
+                    Twins.copyOf(action).forEach(twins::perform);
+                }
             }
         }
     }

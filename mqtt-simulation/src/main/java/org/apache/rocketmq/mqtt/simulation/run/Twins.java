@@ -44,22 +44,17 @@ final class Twins {
 
     /** Without the actions of AMQP clients. The tenant's service names light queues by their local names, too. */
     static List<Action> copyOf(Action action) {
-        if (action instanceof Action.Together together) {
-            return List.of(new Action.Together(copyOf(together.actions())));
-        } else if (action instanceof Action.Subscribe it) {
-            return ifMqtt(it.client(), new Action.Subscribe(it.client(), it.filter(), it.qos(), copyOf(it.then())));
-        } else if (action instanceof Action.Connect it) {
-            return ifMqtt(it.client(), it);
-        } else if (action instanceof Action.Leave it) {
-            return ifMqtt(it.client(), it);
-        } else if (action instanceof Action.Unsubscribe it) {
-            return ifMqtt(it.client(), it);
-        } else if (action instanceof Action.Publish it) {
-            return ifMqtt(it.client(), it);
-        } else if (action instanceof Action.Stall it) {
-            return ifMqtt(it.client(), it);
-        }
-        return action instanceof Action.Send ? List.of(action) : List.of();
+        return switch (action) {
+            case Action.Together together -> List.of(new Action.Together(copyOf(together.actions())));
+            case Action.Subscribe it ->
+                ifMqtt(it.client(), new Action.Subscribe(it.client(), it.filter(), it.qos(), copyOf(it.then())));
+            case Action.Connect it -> ifMqtt(it.client(), it);
+            case Action.Leave it -> ifMqtt(it.client(), it);
+            case Action.Unsubscribe it -> ifMqtt(it.client(), it);
+            case Action.Publish it -> ifMqtt(it.client(), it);
+            case Action.Stall it -> ifMqtt(it.client(), it);
+            default -> action instanceof Action.Send ? List.of(action) : List.of();
+        };
     }
 
     private static List<Action> copyOf(List<Action> actions) {

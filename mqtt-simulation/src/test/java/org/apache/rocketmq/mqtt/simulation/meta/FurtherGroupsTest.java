@@ -216,7 +216,7 @@ final class FurtherGroupsTest {
 
         crashAt(groups.get(Homes.ROOT), step, first);
         first.process.loop().execute(() -> {
-            CompletionStage<?> unused = first.metadata.sessions().writeTaken(member, changes);
+            var _ = first.metadata.sessions().writeTaken(member, changes);
         });
         assertThat(world.runUntil(() -> !first.process.isAlive(), PATIENCE)).isTrue();
         Gateway second = start(0, 1);

@@ -210,11 +210,11 @@ final class MetaGroupTest {
             switch (random.nextInt(16)) {
                 case 0 -> {
                     group.crash(member);
-                    Future<?> unused = world.after(time, () -> group.restart(member));
+                    Future<?> _ = world.after(time, () -> group.restart(member));
                 }
                 case 1 -> {
                     group.delayDisk(member, time.dividedBy(4));
-                    Future<?> unused = world.after(time, () -> group.delayDisk(member, Duration.ZERO));
+                    Future<?> _ = world.after(time, () -> group.delayDisk(member, Duration.ZERO));
                 }
                 case 2 -> victim.pause(time);
                 case 3 -> victim.slowDown(time.dividedBy(4), time);

@@ -77,7 +77,7 @@ final class TenantsInClusterTest {
         }
 
         private void later() {
-            Future<?> unused = gateway.process.host().after(interval, this::publish);
+            Future<?> _ = gateway.process.host().after(interval, this::publish);
         }
 
         private void publish() {

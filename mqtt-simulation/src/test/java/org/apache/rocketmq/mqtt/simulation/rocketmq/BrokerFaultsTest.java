@@ -41,7 +41,7 @@ class BrokerFaultsTest {
             List<String> acknowledged = new ArrayList<>();
             for (int i = 0; i < 1_000; i++) {
                 String body = "m" + i;
-                Future<?> unused = servers.cluster
+                Future<?> _ = servers.cluster
                         .send("t", Map.of(), body.getBytes(StandardCharsets.UTF_8))
                         .thenRun(() -> acknowledged.add(body));
                 if (i % 5 == 0) {

@@ -146,7 +146,7 @@ abstract class RocketMqContract {
 
     @Test
     void tellsTheEndsOfSeveralLightQueuesSinceVersion5() {
-        MessageExt unused = store("a");
+        var _ = store("a");
 
         RemotingCommand answer = ask(
                 RequestCode.GET_CONSUME_STATS,

@@ -133,13 +133,13 @@ interface Servers extends AutoCloseable {
         SimpleChannelInboundHandler<RemotingCommand> handler = new SimpleChannelInboundHandler<>() {
             @Override
             public void channelActive(ChannelHandlerContext context) {
-                ChannelFuture unused = context.writeAndFlush(request);
+                var _ = context.writeAndFlush(request);
             }
 
             @Override
             protected void channelRead0(ChannelHandlerContext context, RemotingCommand response) {
                 answer.complete(response);
-                ChannelFuture unused = context.close();
+                var _ = context.close();
             }
 
             @Override

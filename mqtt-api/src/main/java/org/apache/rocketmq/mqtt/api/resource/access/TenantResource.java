@@ -162,7 +162,7 @@ public record TenantResource(
         return feed.catchUp().thenCompose(current -> {
             Tenant present = tenants.assignments().tenantOfUser(user); // null if its tenant was deleted
             if (isAdded) {
-                TenantEntry unused = kept(existing(tenant, tenants.find(tenant)));
+                var _ = kept(existing(tenant, tenants.find(tenant)));
             } else if (present != null && !present.equals(tenant)) {
                 throw ApiException.notFound("user: " + user + " (expected: one that is assigned to " + tenant + ")");
             }

@@ -109,7 +109,7 @@ public final class UserResource {
     }
 
     private CompletionStage<UserList.UserPage> list(Request request) {
-        Users unused = users();
+        var _ = users();
         return list.page(request.query("prefix", ""), request.query("after", ""), request.limit());
     }
 
@@ -163,7 +163,7 @@ public final class UserResource {
     }
 
     private CompletionStage<ChangedUser> put(Request request) {
-        Users unused = users();
+        var _ = users();
         UserRequest wanted = request.body(UserRequest.class);
         String password = checked("password", wanted.password, MAX_PASSWORD);
         String name = checked("name", request.path("name"), AccessStore.MAX_NAME_LENGTH);
@@ -198,7 +198,7 @@ public final class UserResource {
     }
 
     private CompletionStage<ChangedUser> delete(Request request) {
-        Users unused = users();
+        var _ = users();
         String name = checked("name", request.path("name"), AccessStore.MAX_NAME_LENGTH);
         boolean usesFile = request.flag("useFile", false);
         if (!usesFile && upgradeFiles.areInUse()) {
@@ -225,7 +225,7 @@ public final class UserResource {
     }
 
     private CompletionStage<ImportedUsers> importAll(Request request) {
-        Users unused = users();
+        var _ = users();
         UserImport wanted = request.body(UserImport.class);
         List<NewUser> all = wanted.users;
         if (all == null || all.size() > AccessStore.MAX_NAMES || all.contains(null)) {

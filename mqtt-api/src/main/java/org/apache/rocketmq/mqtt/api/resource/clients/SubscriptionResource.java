@@ -179,7 +179,7 @@ public final class SubscriptionResource {
     }
 
     private void closeWhenOver(String id) {
-        Future<?> unused = host.after(Duration.ofSeconds(MAX_UNREAD_SECONDS), () -> {
+        Future<?> _ = host.after(Duration.ofSeconds(MAX_UNREAD_SECONDS), () -> {
             Open found = open.get(id);
             if (found == null) {
                 return;

@@ -2,8 +2,6 @@
 package org.apache.rocketmq.mqtt.api.resource.forwards;
 
 import java.net.URI;
-import java.security.PrivateKey;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -213,10 +211,10 @@ record BridgeRequest(
         }
         try {
             if (!all.trusted().isEmpty()) {
-                List<X509Certificate> unused = all.trustedCertificates();
+                var _ = all.trustedCertificates();
             }
             if (hasIdentity) {
-                PrivateKey unused = all.privateKey();
+                var _ = all.privateKey();
             }
         } catch (GatewayException e) {
             throw ApiException.invalid("bridge." + e.getMessage());

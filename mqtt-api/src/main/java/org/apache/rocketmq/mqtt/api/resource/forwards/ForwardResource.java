@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -351,7 +350,7 @@ public final class ForwardResource {
                             return awaitRunning(forward, check + 1);
                         },
                         task -> {
-                            Future<?> unused = host.after(CHECK_PAUSE, task);
+                            var _ = host.after(CHECK_PAUSE, task);
                         });
     }
 

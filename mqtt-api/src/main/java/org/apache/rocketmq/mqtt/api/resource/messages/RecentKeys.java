@@ -51,7 +51,7 @@ final class RecentKeys {
     }
 
     private void start(String key, Attempt attempt, Supplier<CompletionStage<Published>> store) {
-        CompletableFuture<Published> unused = CompletableFuture.completedFuture(store)
+        CompletableFuture<Published> _ = CompletableFuture.completedFuture(store)
                 .thenCompose(Supplier::get)
                 .whenComplete((published, fault) -> {
                     if (fault == null) {

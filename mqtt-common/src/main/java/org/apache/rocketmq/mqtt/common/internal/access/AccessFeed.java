@@ -98,7 +98,7 @@ public final class AccessFeed {
     /** Like {@link #catchUp}, but only logs a failure. */
     public void check() {
         if (!isClosed) {
-            CompletionStage<Void> unused = catchUp();
+            var _ = catchUp();
         }
     }
 

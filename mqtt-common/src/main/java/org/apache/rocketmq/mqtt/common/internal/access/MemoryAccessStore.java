@@ -25,7 +25,7 @@ public final class MemoryAccessStore implements AccessStore {
     }
 
     private NavigableMap<String, Row> rows(String kind) {
-        return kinds.computeIfAbsent(kind, unused -> new TreeMap<>(ORDER));
+        return kinds.computeIfAbsent(kind, _ -> new TreeMap<>(ORDER));
     }
 
     @Override

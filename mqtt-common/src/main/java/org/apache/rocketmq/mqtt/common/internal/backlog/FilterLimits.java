@@ -2,8 +2,8 @@
 package org.apache.rocketmq.mqtt.common.internal.backlog;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

@@ -25,7 +25,7 @@ public final class Union<T> {
     /** Adds a type, or the next version of its format if the tag exists. The last tag of a type is written. */
     @SuppressWarnings("unchecked") // each value is written by the codec of its class
     public Union<T> add(int tag, Class<? extends T> type, Codec<?>... components) {
-        formats.computeIfAbsent(tag, unused -> new ArrayList<>()).add((Codec<T>) Codec.record(type, components));
+        formats.computeIfAbsent(tag, _ -> new ArrayList<>()).add((Codec<T>) Codec.record(type, components));
         tags.put(type, tag);
         return this;
     }

@@ -170,7 +170,7 @@ public final class OrderedRequests<T> implements Requests<T> {
             List<T> messages, Duration limit, BiConsumer<@Nullable List<Answer>, @Nullable Throwable> onEnd) {
         running++;
         CompletableFuture<List<Answer>> attempt = receiver.send(messages, limit).toCompletableFuture();
-        CompletionStage<?> unused = host.within(limit, attempt).whenComplete((answers, fault) -> {
+        CompletionStage<?> _ = host.within(limit, attempt).whenComplete((answers, fault) -> {
             attempt.cancel(true);
             owner.execute(() -> {
                 if (stopped == null || !stopped.isDone()) {
@@ -313,7 +313,7 @@ public final class OrderedRequests<T> implements Requests<T> {
         } else if (lane.isProbing() || (!wasProbe && beginsProbe(request))) {
             ready.addFirst(lane);
         } else {
-            Future<?> unused = after(lane.nextPauseMillis(), () -> ready.add(lane));
+            Future<?> _ = after(lane.nextPauseMillis(), () -> ready.add(lane));
         }
     }
 
@@ -374,7 +374,7 @@ public final class OrderedRequests<T> implements Requests<T> {
             if (running == 0) {
                 end.complete(null);
             } else {
-                Future<?> unused = after(WAIT_AT_STOP.toMillis(), () -> end.complete(null));
+                Future<?> _ = after(WAIT_AT_STOP.toMillis(), () -> end.complete(null));
             }
         }
         return stopped;

@@ -58,7 +58,7 @@ public interface Host extends InstantSource {
     /** Completes after a time, on the thread of {@link #after}. */
     default CompletionStage<Void> delay(Duration time) {
         CompletableFuture<Void> over = new CompletableFuture<>();
-        Future<?> unused = after(time, () -> over.complete(null));
+        Future<?> _ = after(time, () -> over.complete(null));
         return over;
     }
 
@@ -67,7 +67,7 @@ public interface Host extends InstantSource {
         CompletableFuture<T> result = stage.toCompletableFuture().copy();
         if (!result.isDone()) {
             Future<?> timer = after(limit, () -> result.completeExceptionally(new TimeoutException()));
-            CompletionStage<T> unused = result.whenComplete((value, fault) -> timer.cancel(false));
+            CompletionStage<T> _ = result.whenComplete((value, fault) -> timer.cancel(false));
         }
         return result;
     }

@@ -169,7 +169,7 @@ public final class MemoryBudget {
             cached.addAndGet(size - before);
             if (before == 0 || size == 0) {
                 synchronized (entries) {
-                    boolean unused = bytes.get() == 0 ? entries.remove(this) : entries.add(this);
+                    var _ = bytes.get() == 0 ? entries.remove(this) : entries.add(this);
                 }
             }
         }

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.common.internal.host;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -34,7 +33,7 @@ public record Retry(Backoff pauses, Timer timer, BooleanSupplier permit) {
     /** Repeats on a thread or an event loop, until it is shut down. */
     public static Retry on(ScheduledExecutorService thread, Backoff pauses) {
         Timer timer = (millis, task) -> {
-            Future<?> unused = thread.schedule(task, millis, TimeUnit.MILLISECONDS);
+            var _ = thread.schedule(task, millis, TimeUnit.MILLISECONDS);
         };
         return new Retry(pauses, timer, () -> !thread.isShutdown());
     }
@@ -74,7 +73,7 @@ public record Retry(Backoff pauses, Timer timer, BooleanSupplier permit) {
     }
 
     private <T> void attempt(IntFunction<? extends CompletionStage<T>> call, int failures, CompletableFuture<T> done) {
-        CompletionStage<T> unused = Stages.<T>invoke(() -> call.apply(failures)).whenComplete((result, fault) -> {
+        CompletionStage<T> _ = Stages.<T>invoke(() -> call.apply(failures)).whenComplete((result, fault) -> {
             if (fault == null) {
                 done.complete(result);
             } else {

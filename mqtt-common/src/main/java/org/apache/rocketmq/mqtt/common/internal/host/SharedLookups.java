@@ -57,7 +57,7 @@ public final class SharedLookups<V> {
 
     private void ask(List<Lookup<V>> lookups) {
         List<String> keys = lookups.stream().map(Lookup::key).toList();
-        CompletionStage<?> unused = Stages.invoke(() -> query.apply(keys)).whenComplete((values, fault) -> {
+        CompletionStage<?> _ = Stages.invoke(() -> query.apply(keys)).whenComplete((values, fault) -> {
             if (fault != null) {
                 failed(lookups).forEach(value -> value.completeExceptionally(fault));
                 return;

@@ -60,7 +60,7 @@ public final class SharedRequest<T> {
             callers = waiting;
             waiting = new ArrayList<>(0);
         }
-        CompletionStage<T> unused = Stages.invoke(request).whenComplete((result, fault) -> {
+        CompletionStage<T> _ = Stages.invoke(request).whenComplete((result, fault) -> {
             pause.accept(result, this::runNext);
             callers.forEach(fault == null ? each -> each.complete(result) : each -> each.completeExceptionally(fault));
         });

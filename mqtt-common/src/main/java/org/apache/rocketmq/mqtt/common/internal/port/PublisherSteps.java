@@ -44,7 +44,7 @@ public final class PublisherSteps {
                 .thenApply(step);
         CompletionStage<?> earlier = last.put(key, started); // one step, because requests come from several threads
         before.complete(earlier == null ? CompletableFuture.completedStage(null) : earlier);
-        CompletionStage<?> unused = started.whenComplete((done, fault) -> last.remove(key, started));
+        CompletionStage<?> _ = started.whenComplete((done, fault) -> last.remove(key, started));
         return started.thenCompose(finished -> finished);
     }
 

@@ -118,13 +118,11 @@ public final class LeaseWatch implements AutoCloseable {
 
     /** The next check repeats a question that fails. */
     private void ask(String node, long run) {
-        CompletionStage<Void> unused = LeaseWitness.HAS_ENDED
-                .ask(peers, node, run)
-                .thenAccept(hasEnded -> {
-                    if (hasEnded) {
-                        scheduler.after(0, () -> end(run, LEASE_ENDED));
-                    }
-                });
+        CompletionStage<Void> _ = LeaseWitness.HAS_ENDED.ask(peers, node, run).thenAccept(hasEnded -> {
+            if (hasEnded) {
+                scheduler.after(0, () -> end(run, LEASE_ENDED));
+            }
+        });
     }
 
     private void end(long run, String reason) {

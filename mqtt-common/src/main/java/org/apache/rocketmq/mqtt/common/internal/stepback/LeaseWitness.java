@@ -97,7 +97,7 @@ final class LeaseWitness {
             tellLater(notices, gone, attempts + 1);
             return;
         }
-        CompletionStage<Void> unused = hasEnded(gone.name(), gone.incarnation())
+        CompletionStage<Void> _ = hasEnded(gone.name(), gone.incarnation())
                 .thenCompose(hasEnded -> hasEnded
                         ? notices.send(gone.name(), gone.incarnation()).thenApply(stored -> true)
                         : CompletableFuture.completedStage(false))

@@ -148,7 +148,7 @@ public final class StepBack implements AutoCloseable {
         }
         isComparing = true;
         long askedAtNanos = host.nanos();
-        CompletionStage<Void> unused = witnesses
+        CompletionStage<Void> _ = witnesses
                 .compare(unreached)
                 .thenAccept(found -> scheduler.after(0, () -> {
                     isComparing = false;

@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
@@ -232,13 +231,12 @@ public final class RetainedOrder {
                     .forEach(node -> earlier.add(finishedAt(others, node, question, turn)));
         }
         CompletableFuture<Void> all = Stages.all(earlier).toCompletableFuture();
-        CompletionStage<Void> unused = (all.isDone() ? all : host.within(LONGEST_WAIT, all))
-                .whenComplete((done, fault) -> {
-                    if (turn.complete(null) && fault != null && others != null) {
-                        others.givenUp.increment();
-                        LOG.debug("topic={} an older retained message may be stored last", question.topic, fault);
-                    }
-                });
+        CompletionStage<Void> _ = (all.isDone() ? all : host.within(LONGEST_WAIT, all)).whenComplete((done, fault) -> {
+            if (turn.complete(null) && fault != null && others != null) {
+                others.givenUp.increment();
+                LOG.debug("topic={} an older retained message may be stored last", question.topic, fault);
+            }
+        });
     }
 
     private CompletionStage<Boolean> finishedAt(
@@ -246,7 +244,7 @@ public final class RetainedOrder {
         return new Retry(
                         PAUSES,
                         (millis, task) -> {
-                            Future<?> unused = host.after(Duration.ofMillis(millis), task);
+                            var _ = host.after(Duration.ofMillis(millis), task);
                         },
                         () -> !turn.isDone() && others.peers.isLinked(node))
                 .run(failures -> others.peers.hasStopped(node)

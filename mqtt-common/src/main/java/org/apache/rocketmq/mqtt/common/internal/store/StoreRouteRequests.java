@@ -87,7 +87,7 @@ public final class StoreRouteRequests implements Duties.Duty {
         }
 
         void begin() {
-            CompletionStage<Void> unused = untilOver
+            CompletionStage<Void> _ = untilOver
                     .run(failures -> bookmarks.load(BOOKMARK))
                     .thenAcceptAsync(this::watch, owner)
                     .exceptionally(this::failed);

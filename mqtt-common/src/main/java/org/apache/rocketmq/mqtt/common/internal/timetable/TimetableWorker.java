@@ -166,7 +166,7 @@ public final class TimetableWorker implements Duty {
                     : timetable
                             .list(Selection.dueUntil(host.millis() + 2 * LOOK_MILLIS), null, PAGE)
                             .thenComposeAsync(this::take, owner);
-            CompletionStage<Long> unused = next.whenCompleteAsync(this::looked, owner);
+            CompletionStage<Long> _ = next.whenCompleteAsync(this::looked, owner);
         }
 
         /** A tenant can exceed its share by a page before it fails, so the sum has a limit too. */
@@ -314,7 +314,7 @@ public final class TimetableWorker implements Duty {
         }
 
         private void awaitBatch(Batch batch, List<CompletableFuture<Boolean>> done) {
-            CompletionStage<Void> unused = Stages.all(done)
+            CompletionStage<Void> _ = Stages.all(done)
                     .thenRunAsync(
                             () -> ended(
                                     batch,
@@ -359,7 +359,7 @@ public final class TimetableWorker implements Duty {
         }
 
         private void finish(Entry entry) {
-            CompletionStage<Void> unused = timetable
+            CompletionStage<Void> _ = timetable
                     .finish(entry.id())
                     .whenCompleteAsync(
                             (done, fault) -> {

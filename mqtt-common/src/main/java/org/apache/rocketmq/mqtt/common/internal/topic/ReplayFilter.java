@@ -66,7 +66,7 @@ public record ReplayFilter(TopicFilter topics, @Nullable String from, boolean ha
             return "a replay reads one RocketMQ topic (expected: a first level without a wildcard and without $)";
         }
         try {
-            ReplayPosition unused = ReplayPosition.parse(replay.start(offset), 0);
+            var _ = ReplayPosition.parse(replay.start(offset), 0);
             return null;
         } catch (IllegalArgumentException e) {
             return e.getMessage();

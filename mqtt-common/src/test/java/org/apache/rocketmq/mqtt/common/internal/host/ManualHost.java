@@ -44,7 +44,7 @@ public final class ManualHost implements Host, Executor {
 
     @Override
     public void execute(Runnable task) {
-        Future<?> unused = after(Duration.ZERO, task);
+        var _ = after(Duration.ZERO, task);
     }
 
     @Override

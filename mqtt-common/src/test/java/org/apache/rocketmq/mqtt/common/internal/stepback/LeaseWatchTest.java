@@ -158,7 +158,7 @@ final class LeaseWatchTest {
             member = cluster.join(name);
             run = member.find(name).map(Nodes.Node::incarnation).orElseThrow();
             gateways.put(name, this);
-            LeaseWatch unused = new LeaseWatch(this, member, member, routes(), this, LEASE, this);
+            var _ = new LeaseWatch(this, member, member, routes(), this, LEASE, this);
         }
 
         private RouteCopy routes() {
@@ -216,14 +216,14 @@ final class LeaseWatchTest {
 
         @Override
         public void after(long delayMillis, Runnable task) {
-            var unused = host.after(Duration.ofMillis(delayMillis), task);
+            var _ = host.after(Duration.ofMillis(delayMillis), task);
         }
 
         @Override
         public RepeatingTask every(long pauseMillis, Runnable task) {
             after(pauseMillis, () -> {
                 task.run();
-                RepeatingTask unused = every(pauseMillis, task);
+                var _ = every(pauseMillis, task);
             });
             return () -> {};
         }

@@ -255,7 +255,7 @@ final class StepBackTest {
 
         Gateway(String name) {
             InMemoryCluster.Member member = cluster.join(name);
-            StepBack unused = new StepBack(host, this, member, member, this, this, new CountingMeters());
+            var _ = new StepBack(host, this, member, member, this, this, new CountingMeters());
         }
 
         void loses(String broker) {
@@ -349,14 +349,14 @@ final class StepBackTest {
 
         @Override
         public void after(long delayMillis, Runnable task) {
-            var unused = host.after(Duration.ofMillis(delayMillis), task);
+            var _ = host.after(Duration.ofMillis(delayMillis), task);
         }
 
         @Override
         public RepeatingTask every(long pauseMillis, Runnable task) {
             after(pauseMillis, () -> {
                 task.run();
-                RepeatingTask unused = every(pauseMillis, task);
+                var _ = every(pauseMillis, task);
             });
             return () -> {};
         }

@@ -255,14 +255,11 @@ public final class GroupDispatcher {
 
     /** @param reason why the member returns the message; null if it is done */
     public void answered(GroupMember member, Delivery.Queued source, @Nullable Reason reason) {
-        if (reason == null) {
-            done(member, source);
-        } else if (reason == Reason.REJECTED) {
-            settle(member, source, Cause.REJECTED);
-        } else if (reason == Reason.EXPIRED) {
-            settle(member, source, Cause.EXPIRED);
-        } else {
-            returned(member, source, reason);
+        switch (reason) {
+            case null -> done(member, source);
+            case REJECTED -> settle(member, source, Cause.REJECTED);
+            case EXPIRED -> settle(member, source, Cause.EXPIRED);
+            default -> returned(member, source, reason);
         }
     }
 

@@ -72,7 +72,7 @@ public final class BrokenLinks {
     private void noticeSome() {
         while (!unnoticed.isEmpty() && (noticed < AT_ONCE || loop.isShuttingDown())) {
             if (noticed++ == 0 && !loop.isShuttingDown()) {
-                Future<?> unused = loop.schedule(this::beginIteration, 0, TimeUnit.NANOSECONDS);
+                Future<?> _ = loop.schedule(this::beginIteration, 0, TimeUnit.NANOSECONDS);
             }
             unnoticed.remove().run();
         }
@@ -107,7 +107,7 @@ public final class BrokenLinks {
                 isCheckPlanned = false;
                 startWaiting();
             };
-            Future<?> unused = loop.schedule(check, nanosUntilSlow(), TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(check, nanosUntilSlow(), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -127,7 +127,7 @@ public final class BrokenLinks {
     private void start(End end) {
         end.begunAtNanos = loop.ticker().nanoTime();
         running.add(end);
-        CompletionStage<Void> unused = Stages.invoke(end.write).whenComplete((nothing, fault) -> {
+        CompletionStage<Void> _ = Stages.invoke(end.write).whenComplete((nothing, fault) -> {
             PortCall.execute(loop, () -> {
                 running.remove(end);
                 startWaiting();

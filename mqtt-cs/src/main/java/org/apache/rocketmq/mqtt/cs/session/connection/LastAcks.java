@@ -68,7 +68,7 @@ public final class LastAcks {
             // The client's next CONNECT can overtake its last packets on another thread. A scheduled task runs after
             // the event loop has read the socket once more.
             awaitsInput = true;
-            Future<?> unused = schedule.apply(
+            Future<?> _ = schedule.apply(
                     () -> {
                         awaitsInput = false;
                         check();
@@ -130,7 +130,7 @@ public final class LastAcks {
             // This gateway may be gone when the client's next gateway asks for the changes, so they are written before
             // the client is disconnected. (ReconnectTest#gatewayThatStopsStoresTheLastAcknowledgementBeforeItCloses)
             delivery.afterPlaces(none -> {
-                CompletionStage<Void> unused = writer.flush().whenComplete((stored, fault) -> finish());
+                CompletionStage<Void> _ = writer.flush().whenComplete((stored, fault) -> finish());
             });
         } else {
             finish();

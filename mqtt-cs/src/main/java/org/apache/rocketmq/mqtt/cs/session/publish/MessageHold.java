@@ -45,7 +45,7 @@ public final class MessageHold {
         this.loop = loop;
         this.will = will;
         this.owner = owner;
-        CompletionStage<Void> unused = extend(earlier);
+        var _ = extend(earlier);
     }
 
     /** The messages also wait for this. Returns {@link #released}. */
@@ -86,7 +86,7 @@ public final class MessageHold {
             Runnable giveUp = () -> release(
                     new GatewayException(Category.RETRY, "a will or message that must precede it is not stored"));
             Future<?> timer = loop.schedule(giveUp, LONGEST_AFTER_END.toNanos(), TimeUnit.NANOSECONDS);
-            CompletionStage<Void> unused = released.thenRun(() -> timer.cancel(false));
+            CompletionStage<Void> _ = released.thenRun(() -> timer.cancel(false));
         }
     }
 

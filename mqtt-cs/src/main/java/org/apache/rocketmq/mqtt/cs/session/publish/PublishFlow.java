@@ -247,8 +247,7 @@ public final class PublishFlow {
         // for messages that will never be stored now. Messages in the hold still will, so this follows the hold.
         if (unstored != null) {
             Runnable abandon = () -> unstored.values().forEach(Retaining::abandon);
-            CompletionStage<Void> unused =
-                    (hold == null ? CompletableFuture.completedStage(null) : hold.released).thenRun(abandon);
+            var _ = (hold == null ? CompletableFuture.completedStage(null) : hold.released).thenRun(abandon);
         }
     }
 

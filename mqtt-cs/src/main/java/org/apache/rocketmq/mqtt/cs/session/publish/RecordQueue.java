@@ -52,7 +52,7 @@ final class RecordQueue {
     void awaitEarlier(Supplier<CompletionStage<Void>> sends) {
         if (earlierSent == null) {
             earlierSent = sends.get().toCompletableFuture();
-            CompletionStage<Void> unused = earlierSent.whenComplete((done, fault) -> wake.run());
+            CompletionStage<Void> _ = earlierSent.whenComplete((done, fault) -> wake.run());
         }
     }
 
@@ -77,7 +77,7 @@ final class RecordQueue {
         });
         CompletionStage<Void> stored = entry.first.thenCompose(first -> allowed).thenCompose(done -> store.get());
         releaseWithoutMetadata(entry);
-        CompletionStage<Void> unused = allowed.whenComplete((done, fault) -> release(entry));
+        CompletionStage<Void> _ = allowed.whenComplete((done, fault) -> release(entry));
         return stored;
     }
 

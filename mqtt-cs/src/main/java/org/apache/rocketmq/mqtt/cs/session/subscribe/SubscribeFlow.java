@@ -192,7 +192,7 @@ public final class SubscribeFlow {
     private void scheduleSlice() {
         if (!isSliceScheduled && firstWithSlice() != null) {
             isSliceScheduled = true;
-            Future<?> unused = connection.schedule(this::beginSlice, Duration.ZERO);
+            Future<?> _ = connection.schedule(this::beginSlice, Duration.ZERO);
         }
     }
 

@@ -382,7 +382,7 @@ public record SubscribeSteps(SubscriptionContext context, Subscriptions subscrip
         Subscription written = subscription.wanted;
         subscription.step = "the metadata has not stored it";
         context.writer().add(subscription.change(context.queues(), from));
-        CompletionStage<Void> unused = context.writer().flush().whenComplete((done, fault) -> {
+        CompletionStage<Void> _ = context.writer().flush().whenComplete((done, fault) -> {
             subscription.written(written, fault == null);
             then.run(); // even if the session ends, because the pending request must be removed
         });
@@ -401,7 +401,7 @@ public record SubscribeSteps(SubscriptionContext context, Subscriptions subscrip
             return;
         }
         subscription.failure = GatewayException.plainText(fault);
-        Future<?> unused = context.connection()
+        Future<?> _ = context.connection()
                 .schedule(
                         () -> {
                             // Nothing else stops the repetitions.

@@ -198,7 +198,7 @@ public final class SubscriptionResume {
                                                 context.client().id(),
                                                 subscription.filter,
                                                 "it has no route yet: " + GatewayException.plainText(fault));
-                                Future<?> unused =
+                                Future<?> _ =
                                         context.connection().schedule(() -> addMissingRoute(subscription), ROUTE_RETRY);
                             });
         }

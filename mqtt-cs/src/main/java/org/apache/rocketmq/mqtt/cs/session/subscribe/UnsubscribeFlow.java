@@ -109,7 +109,7 @@ public final class UnsubscribeFlow {
             return;
         }
         // even if the session has ended, because the pending requests must be removed
-        CompletionStage<Void> unused = flushOrClose().whenComplete((done, fault) -> stored(next, count));
+        CompletionStage<Void> _ = flushOrClose().whenComplete((done, fault) -> stored(next, count));
     }
 
     /**
@@ -132,7 +132,7 @@ public final class UnsubscribeFlow {
             onFinished.run();
         }
         if (!unanswered.isEmpty()) {
-            Future<?> unused = connection.schedule(this::endSlice, Duration.ZERO);
+            Future<?> _ = connection.schedule(this::endSlice, Duration.ZERO);
         }
     }
 

@@ -117,7 +117,7 @@ final class BrokenLinksTest {
             gateway.open((pipeline, mqtt) -> sockets.add(pipeline)).send(Bytes.connect("plain-" + i));
         }
         CompletableFuture<Boolean> wasOpen = new CompletableFuture<>();
-        ChannelFuture unused = sockets.get(BrokenLinks.AT_ONCE)
+        ChannelFuture _ = sockets.get(BrokenLinks.AT_ONCE)
                 .channel()
                 .closeFuture()
                 .addListener(closed -> wasOpen.complete(atFront.isOpen()));

@@ -117,7 +117,7 @@ public final class PacedProbe {
             } else if (isRefused) {
                 watch(callers, period + 1);
             } else {
-                CompletionStage<?> unused = ping.get()
+                CompletionStage<?> _ = ping.get()
                         .whenCompleteAsync(
                                 (answer, silence) -> {
                                     if (silence == null) {
@@ -151,7 +151,7 @@ public final class PacedProbe {
         isBusy = !served.isEmpty();
         if (isBusy) {
             boolean withProgress = served.stream().anyMatch(each -> each.needProgress && !each.gaveUp);
-            CompletionStage<Outcome> unused = CompletableFuture.completedStage(withProgress)
+            CompletionStage<Outcome> _ = CompletableFuture.completedStage(withProgress)
                     .thenCompose(request::send)
                     .whenCompleteAsync(
                             (outcome, fault) -> end(served, fault == null ? outcome : Outcome.UNANSWERED), owner);

@@ -97,7 +97,7 @@ final class FirstMessageSearch {
         while (!steps.isEmpty()) {
             CompletableFuture<Void> step = steps.pop().get().toCompletableFuture();
             if (!step.isDone() || step.isCompletedExceptionally()) {
-                CompletionStage<Void> unused = step.thenRun(this::nextStep).exceptionally(fault -> {
+                CompletionStage<Void> _ = step.thenRun(this::nextStep).exceptionally(fault -> {
                     result.completeExceptionally(fault);
                     return null;
                 });

@@ -54,7 +54,7 @@ public final class DistinctNames {
     void merge(int index, long word) {
         int first = index * REGISTERS_IN_WORD;
         for (int register = first; register < Math.min(first + REGISTERS_IN_WORD, registers); register++) {
-            boolean unused = raise(register, rankOf(register, word));
+            var _ = raise(register, rankOf(register, word));
         }
     }
 

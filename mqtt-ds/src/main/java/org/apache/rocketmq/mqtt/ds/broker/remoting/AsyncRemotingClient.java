@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -249,7 +248,7 @@ public final class AsyncRemotingClient implements AutoCloseable {
             if (fault != null) {
                 throw unanswered(server, code, Stages.causeOf(fault));
             }
-            boolean unused = accessDenial.check(server, code, header, response);
+            var _ = accessDenial.check(server, code, header, response);
             return response;
         });
     }
@@ -394,6 +393,6 @@ public final class AsyncRemotingClient implements AutoCloseable {
         isClosed = true;
         links.values().forEach(ServerLink::end);
         shared.names().close();
-        Future<?> unused = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        var _ = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

@@ -136,7 +136,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             waitUntilReady(new Unsent(request, pending));
         } else {
             request.setOpaque(requests.add(pending));
-            ChannelFuture unused = channel.write(request, channel.voidPromise()); // a failure ends the connection
+            var _ = channel.write(request, channel.voidPromise()); // a failure ends the connection
             if (!isFlushPlanned) {
                 isFlushPlanned = true;
                 loop.execute(flush);
@@ -188,7 +188,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                     ping.run();
                 }
             };
-            Future<?> unused = loop.schedule(due, PING_AFTER_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(due, PING_AFTER_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -223,7 +223,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         if (!isCheckPlanned) {
             isCheckPlanned = true;
             long dueNanos = host.nanos() + TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS);
-            Future<?> unused = loop.schedule(() -> check(dueNanos), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            Future<?> _ = loop.schedule(() -> check(dueNanos), CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -281,7 +281,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         isEnded = true;
         listener.onEnd(this);
         if (channel != null) {
-            ChannelFuture unused = channel.close();
+            var _ = channel.close();
         }
         if (unsent != null) {
             List<Unsent> failed = List.copyOf(unsent);

@@ -110,7 +110,7 @@ final class ServerLink implements ServerConnection.Listener {
         try {
             InetSocketAddress named = InetSocketAddress.createUnresolved(
                     address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
-            CompletionStage<InetAddress> unused = shared.names()
+            CompletionStage<InetAddress> _ = shared.names()
                     .addressOf(named.getHostString())
                     .whenComplete((found, fault) -> {
                         Runnable next = () -> open(found, named.getPort(), fault);
@@ -187,7 +187,7 @@ final class ServerLink implements ServerConnection.Listener {
             each.connection.awaitReading(reading, () -> ping(each.connection));
             read.add(reading.answer);
         }
-        Future<?> unused = CompletableFuture.allOf(read.toArray(CompletableFuture<?>[]::new))
+        Future<?> _ = CompletableFuture.allOf(read.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, fault) -> {
                     if (fault != null) {
                         pending.answer.completeExceptionally(fault);
@@ -245,7 +245,7 @@ final class ServerLink implements ServerConnection.Listener {
                 watchUse(connection, isIdle && !isNeeded ? idlePeriods + 1 : 0);
             }
         };
-        Future<?> unused = connection.loop().schedule(check, shared.idleMillis(), TimeUnit.MILLISECONDS);
+        var _ = connection.loop().schedule(check, shared.idleMillis(), TimeUnit.MILLISECONDS);
     }
 
     void ping() {
@@ -307,7 +307,7 @@ final class ServerLink implements ServerConnection.Listener {
         } else if (connection.wasReady()) {
             ofLoops.remove(loop);
         } else if (!loop.isShuttingDown()) { // the loop keeps using the main connection, and tries again later
-            Future<?> unused = loop.schedule(() -> ofLoops.remove(loop), shared.idleMillis(), TimeUnit.MILLISECONDS);
+            Future<?> _ = loop.schedule(() -> ofLoops.remove(loop), shared.idleMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

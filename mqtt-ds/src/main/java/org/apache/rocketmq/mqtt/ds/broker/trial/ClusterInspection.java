@@ -29,7 +29,7 @@ public final class ClusterInspection implements AutoCloseable {
 
     /** Throws a FATAL exception if a file for TLS cannot be used. Opens no connection. */
     public static void checkFiles(ClusterAccess access) {
-        Connector unused = new Connector(access.credentials());
+        var _ = new Connector(access.credentials());
     }
 
     /** All masters and slaves that the name server lists, of all clusters. Fails if no name server answers. */

@@ -77,7 +77,7 @@ public final class KeyScanner {
         Map<String, Long> found = new HashMap<>();
         CompletionStage<Void> scan = CompletableFuture.completedFuture(queue)
                 .thenCompose(begun -> scan(queue, filter(keys), keys, from, to, found));
-        CompletionStage<Void> unused = scan.whenCompleteAsync(
+        CompletionStage<Void> _ = scan.whenCompleteAsync(
                 (done, fault) -> {
                     List<Search> next = nextBatch(queue);
                     if (next != null) {

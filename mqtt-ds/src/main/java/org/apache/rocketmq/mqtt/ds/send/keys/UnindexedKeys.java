@@ -209,7 +209,7 @@ public final class UnindexedKeys {
         if (readings.size() > MOST_READINGS) {
             readings.remove(readings.keySet().iterator().next());
         }
-        CompletionStage<Hashes> unused = CompletableFuture.completedFuture(end)
+        CompletionStage<Hashes> _ = CompletableFuture.completedFuture(end)
                 .thenCompose(Supplier::get)
                 .thenApply(Hashes::new)
                 .thenCompose(hashes -> readGaps(queue, index, hashes, hashes.from, hashes.to()))

@@ -13,7 +13,7 @@ final class DistinctNamesTest {
     private static DistinctNames devices(int from, int to) {
         DistinctNames names = new DistinctNames(12);
         for (int i = from; i < to; i++) {
-            boolean unused = names.add("%LMQ%dev%" + i + "%cmd%");
+            var _ = names.add("%LMQ%dev%" + i + "%cmd%");
         }
         return names;
     }

@@ -38,7 +38,7 @@ final class AsyncRemotingClientTest {
     @Test
     void reconnectsToABrokerThatStoppedAnswering() {
         await().atMost(60, SECONDS).until(() -> {
-            boolean unused = answers(server.address(), UNANSWERED);
+            var _ = answers(server.address(), UNANSWERED);
             return server.connections() == 2;
         });
         assertThat(closed).contains(server.address());
@@ -47,7 +47,7 @@ final class AsyncRemotingClientTest {
     @Test
     void reconnectsToANameServerThatStoppedAnswering() {
         await().atMost(60, SECONDS).until(() -> {
-            boolean unused = answers(null, UNANSWERED);
+            var _ = answers(null, UNANSWERED);
             return server.connections() == 2;
         });
     }
@@ -88,7 +88,7 @@ final class AsyncRemotingClientTest {
                 new RequestCounters(meters))) {
             for (int code : List.of(
                     ANSWERED, RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE, RequestCode.PULL_MESSAGE)) {
-                var unused = counted.call(server.address(), code, null);
+                var _ = counted.call(server.address(), code, null);
             }
         }
 

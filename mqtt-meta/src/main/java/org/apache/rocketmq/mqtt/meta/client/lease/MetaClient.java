@@ -279,8 +279,7 @@ public final class MetaClient implements AutoCloseable {
     private void attempt(byte[] entry) {
         // The entry must be repeated even if the transport throws.
         CompletionStage<Reply> reply = Stages.invoke(() -> transport.write(entry));
-        CompletionStage<Reply> unused =
-                reply.whenComplete((done, fault) -> onThread(() -> answered(entry, done, fault)));
+        CompletionStage<Reply> _ = reply.whenComplete((done, fault) -> onThread(() -> answered(entry, done, fault)));
     }
 
     private void answered(byte[] entry, @Nullable Reply reply, @Nullable Throwable fault) {

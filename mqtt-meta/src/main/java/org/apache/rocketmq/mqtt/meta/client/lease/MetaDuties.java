@@ -101,7 +101,7 @@ public final class MetaDuties implements Duties, AutoCloseable {
             latest = command;
             Retry retry = new Retry(PAUSES, scheduler::after, () -> !closed && latest == command);
             for (MetaClient partition : furtherPartitions) {
-                CompletionStage<Outcome> unused = retry.run(failures ->
+                CompletionStage<Outcome> _ = retry.run(failures ->
                         latest == command ? partition.send(command) : CompletableFuture.<Outcome>completedStage(null));
             }
         }
@@ -210,7 +210,7 @@ public final class MetaDuties implements Duties, AutoCloseable {
         private void take() {
             phase = Phase.CHANGING;
             incarnation = lease.incarnation();
-            CompletionStage<Outcome> unused = client.send(new Command.TakeDuty(node, incarnation, name))
+            CompletionStage<Outcome> _ = client.send(new Command.TakeDuty(node, incarnation, name))
                     .whenComplete((outcome, fault) -> later(() -> taken(outcome, fault)));
         }
 
@@ -249,7 +249,7 @@ public final class MetaDuties implements Duties, AutoCloseable {
             phase = Phase.CHANGING;
             LOG.debug("duty ends duty={}", name);
             CompletionStage<Void> ended = Stages.invoke(duty::end);
-            CompletionStage<Void> unused = ended.whenComplete((done, fault) -> later(() -> {
+            CompletionStage<Void> _ = ended.whenComplete((done, fault) -> later(() -> {
                 if (fault != null) {
                     LOG.error("duty failed to end duty={}", name, fault);
                 }
@@ -261,7 +261,7 @@ public final class MetaDuties implements Duties, AutoCloseable {
         private void release() {
             Command release = new Command.ReleaseDuty(node, incarnation, name);
             long run = incarnation;
-            CompletionStage<Outcome> unused = new Retry(
+            CompletionStage<Outcome> _ = new Retry(
                             PAUSES, scheduler::after, () -> !closed && lease.incarnation() == run)
                     .run(failures -> client.send(release).whenComplete((outcome, fault) -> {
                         if (fault != null && !closed && lease.incarnation() == run) {

@@ -349,7 +349,7 @@ public final class NodeLease implements AutoCloseable {
         }
         long sentAt = host.nanos();
         boolean wasHeld = isHeld;
-        CompletionStage<Outcome> unused = send(partition, run, new Command.RenewNode(node, run))
+        CompletionStage<Outcome> _ = send(partition, run, new Command.RenewNode(node, run))
                 .whenComplete((outcome, fault) -> {
                     if (outcome != null && outcome.result() instanceof Result.Refused refused && ends(partition, run)) {
                         LOG.error(
@@ -411,7 +411,7 @@ public final class NodeLease implements AutoCloseable {
 
     /** Joins again after the lease was lost. Another process that has the name by now is newer, so it keeps it. */
     private void joinAgain() {
-        CompletionStage<Outcome> unused = join(NONE).whenComplete((outcome, fault) -> {
+        CompletionStage<Outcome> _ = join(NONE).whenComplete((outcome, fault) -> {
             if (outcome != null && outcome.result() instanceof Result.StillEnding) {
                 scheduler.after(JOIN_PAUSE_MILLIS, () -> {
                     if (!hasLeft) {
@@ -465,7 +465,7 @@ public final class NodeLease implements AutoCloseable {
     }
 
     private void leave(InPartition partition, long run) {
-        CompletionStage<Outcome> unused = partition.client.send(new Command.LeaveNode(node, run));
+        var _ = partition.client.send(new Command.LeaveNode(node, run));
     }
 
     @Override

@@ -46,7 +46,7 @@ public final class RunEnds {
         for (int partition = 0; partition < clients.size(); partition++) {
             MetaClient client = clients.get(partition);
             if (states.get(partition).lives(node.name(), node.incarnation())) {
-                CompletionStage<Outcome> unused = retry.run(failures -> client.send(leave));
+                CompletionStage<Outcome> _ = retry.run(failures -> client.send(leave));
             }
         }
     }

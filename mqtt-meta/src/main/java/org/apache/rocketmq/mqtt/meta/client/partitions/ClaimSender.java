@@ -123,7 +123,7 @@ final class ClaimSender {
 
     /** Otherwise a claim without a connection could keep its will for as long as this node lives. */
     private void abandon(MetaOperations meta, Command.AbandonUnpark command) {
-        CompletionStage<Outcome> unused =
+        CompletionStage<Outcome> _ =
                 new Retry(PAUSES, scheduler::after, () -> !meta.isClosed()).run(failures -> meta.send(command));
     }
 }

@@ -83,7 +83,7 @@ public record PartitionCheck(Partitions partitions, Duration patience, Host host
      * @param ifNone is stored if the partition has no id; negative if it must have one
      */
     private PartitionBookmarks bookmarksOf(PartitionClient partition, long ifNone) throws InterruptedException {
-        Outcome unused = await(partition
+        var _ = await(partition
                 .meta()
                 .done(new Command.SaveBookmarksIf(
                         Map.of(PartitionBookmarks.ID, PartitionBookmarks.NONE),

@@ -13,7 +13,6 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.client.lease.NodeNameClaim;
-import org.apache.rocketmq.mqtt.meta.client.lease.Outcome;
 import org.apache.rocketmq.mqtt.meta.client.stores.MetaOperations;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
@@ -57,7 +56,7 @@ public record PartitionRepair(
         LOG.info(
                 "groups of the metadata were restored: looking for sessions and retained messages that two of them have");
         advance(PartitionBookmarks.UNCHECKED, PartitionBookmarks.COMPLETE);
-        Object unused = await(inUse.use(found.inUse()));
+        var _ = await(inUse.use(found.inUse()));
         for (int earlier = found.inUse() - 2;
                 earlier >= 0;
                 earlier--) { // a home keeps the first copy, so the newest leads
@@ -111,7 +110,7 @@ public record PartitionRepair(
         String next = null;
         do {
             Answer.ClientPage page = (Answer.ClientPage) await(metaOf(earlier).ask(new Query.ListLeaving(next)));
-            Object unused = await(Stages.all(page.clients().stream()
+            Object _ = await(Stages.all(page.clients().stream()
                     .map(client -> discardIfOlder(earlier, client.id()))
                     .toList()));
             next = page.next();
@@ -153,7 +152,7 @@ public record PartitionRepair(
     }
 
     private void saveIf(int partition, Map<String, Long> expected, Map<String, Long> next) throws InterruptedException {
-        Outcome unused = await(metaOf(partition).done(new Command.SaveBookmarksIf(expected, next), Category.RETRY));
+        var _ = await(metaOf(partition).done(new Command.SaveBookmarksIf(expected, next), Category.RETRY));
     }
 
     private PartitionBookmarks bookmarksOf(int partition) {

@@ -67,7 +67,7 @@ public final class PartitionSweep implements AutoCloseable {
 
     private void beginIfDue() {
         if (!inUse.isSettled() && nodes.commonPartitions() > 1) {
-            CompletionStage<Long> unused = inUse.level(nodes.commonPartitions()); // each node must learn of the end
+            var _ = inUse.level(nodes.commonPartitions()); // each node must learn of the end
         }
         int count = inUse.count();
         long begin = host.nanos();
@@ -78,7 +78,7 @@ public final class PartitionSweep implements AutoCloseable {
         }
         isRunning = true;
         AtomicLong stayed = new AtomicLong();
-        CompletionStage<?> unused = round(count, stayed)
+        CompletionStage<?> _ = round(count, stayed)
                 .thenCompose(done -> stayed.get() == 0 && count == partitions.size()
                         ? forgetAwaited()
                         : CompletableFuture.completedStage(List.of()))
@@ -148,7 +148,7 @@ public final class PartitionSweep implements AutoCloseable {
     }
 
     private void from(@Nullable String after, Page page, CompletableFuture<Boolean> done) {
-        CompletionStage<?> unused = page.move(after).whenComplete((next, fault) -> {
+        CompletionStage<?> _ = page.move(after).whenComplete((next, fault) -> {
             if (fault == null) {
                 next.ifPresentOrElse(
                         name -> scheduler.after(0, () -> from(name, page, done)), () -> done.complete(true));

@@ -72,7 +72,7 @@ final class ProgressPack implements Sessions.Pack {
             return;
         }
         CompletableFuture<List<Integer>> answer = refused;
-        CompletionStage<Outcome> unused = meta.done(new Command.WriteProgress(List.copyOf(writes)))
+        CompletionStage<Outcome> _ = meta.done(new Command.WriteProgress(List.copyOf(writes)))
                 .whenComplete((outcome, fault) -> {
                     if (fault != null) {
                         answer.completeExceptionally(fault);

@@ -156,7 +156,7 @@ public final class SessionsOfPartitions implements Sessions {
 
     /** Releases a claim that exists, but that the caller does not get. This node publishes the will that came with it. */
     private <T> CompletionStage<T> giveUp(Claimed claimed, Throwable fault) {
-        CompletionStage<Void> unused = release(claimed.claim(), List.of());
+        var _ = release(claimed.claim(), List.of());
         if (claimed.overtaken() != null) {
             partitions.of(claimed.claim()).wills().report(claimed.overtaken());
         }

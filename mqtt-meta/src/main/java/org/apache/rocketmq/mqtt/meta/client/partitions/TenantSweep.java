@@ -142,7 +142,7 @@ public final class TenantSweep implements Duties.Duty {
                     new GatewayException(GatewayException.Category.RETRY, "the duty may have moved"));
             return;
         }
-        CompletionStage<Outcome> unused = partition
+        CompletionStage<Outcome> _ = partition
                 .meta()
                 .done(new Command.RemoveTenant(node, tenant, from))
                 .whenCompleteAsync(

@@ -50,23 +50,20 @@ public final class RouteBarrier {
 
     /** Repeats the same revision, because a slow node might never reach one that keeps growing. */
     private void ask(CompletableFuture<Void> passed, long revision, int number) {
-        CompletionStage<Boolean> unused = transport
-                .barrier(revision, WAIT_MILLIS)
-                .whenComplete((reached, fault) -> {
-                    if (fault == null && reached) {
-                        passed.complete(null);
-                    } else if (number < mostRequests) {
-                        if (number == 1) {
-                            late.increment();
-                        }
-                        scheduler.after(
-                                fault == null ? 0 : RoutePoller.RETRY_MILLIS, () -> ask(passed, revision, number + 1));
-                    } else {
-                        passed.completeExceptionally(new GatewayException(
-                                Category.RETRY,
-                                "not all gateways have confirmed the route"
-                                        + (fault == null ? "" : ": " + GatewayException.plainText(fault))));
-                    }
-                });
+        CompletionStage<Boolean> _ = transport.barrier(revision, WAIT_MILLIS).whenComplete((reached, fault) -> {
+            if (fault == null && reached) {
+                passed.complete(null);
+            } else if (number < mostRequests) {
+                if (number == 1) {
+                    late.increment();
+                }
+                scheduler.after(fault == null ? 0 : RoutePoller.RETRY_MILLIS, () -> ask(passed, revision, number + 1));
+            } else {
+                passed.completeExceptionally(new GatewayException(
+                        Category.RETRY,
+                        "not all gateways have confirmed the route"
+                                + (fault == null ? "" : ": " + GatewayException.plainText(fault))));
+            }
+        });
     }
 }

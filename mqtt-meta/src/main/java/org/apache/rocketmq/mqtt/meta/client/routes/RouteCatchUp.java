@@ -44,7 +44,7 @@ public final class RouteCatchUp {
     public CompletionStage<Boolean> request() {
         synchronized (this) {
             if (isSilent) {
-                CompletionStage<Void> unused = nextEnd(); // the running attempt may lack the caller's questions
+                var _ = nextEnd(); // the running attempt may lack the caller's questions
                 return CompletableFuture.completedStage(false);
             }
             if (isRunning) {
@@ -61,7 +61,7 @@ public final class RouteCatchUp {
     /** Waits for an attempt that begins after the call, also if it is slow, and fails with it. */
     public CompletionStage<Void> require() {
         CompletionStage<Void> end = nextEnd();
-        CompletionStage<Boolean> unused = request();
+        var _ = request();
         return end;
     }
 
@@ -77,7 +77,7 @@ public final class RouteCatchUp {
             nextEnd = null;
         }
         scheduler.after(PATIENCE_MILLIS, () -> giveUp(result));
-        CompletionStage<Void> unused = attempt.get().whenComplete((done, fault) -> {
+        CompletionStage<Void> _ = attempt.get().whenComplete((done, fault) -> {
             if (fault == null) {
                 boolean isInTime = result.complete(true);
                 end.complete(null);

@@ -190,7 +190,7 @@ public final class RoutePoller implements AutoCloseable {
 
         // Polling must continue even if the transport throws.
         CompletionStage<RouteDelta> answer = Stages.invoke(() -> transport.poll(query, waitMillis));
-        CompletionStage<RouteDelta> unused =
+        CompletionStage<RouteDelta> _ =
                 answer.whenComplete((delta, fault) -> onThread(() -> answered(query, delta, fault)));
     }
 
@@ -285,7 +285,7 @@ public final class RoutePoller implements AutoCloseable {
         if (millis == 0) {
             ask(WAIT_MILLIS);
         } else {
-            CompletionStage<Void> unused = next.thenRun(() -> onThread(() -> ask(WAIT_MILLIS)));
+            CompletionStage<Void> _ = next.thenRun(() -> onThread(() -> ask(WAIT_MILLIS)));
             scheduler.after(millis, () -> next.complete(null));
         }
     }

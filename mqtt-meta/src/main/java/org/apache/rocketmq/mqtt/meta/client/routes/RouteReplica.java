@@ -105,7 +105,7 @@ public final class RouteReplica {
     }
 
     public void match(TopicName topic, Consumer<TopicFilter> found) {
-        boolean unused = match(topic, true, found);
+        var _ = match(topic, true, found);
     }
 
     /**

@@ -62,13 +62,12 @@ final class AwaitedWills {
         synchronized (this) {
             epochs = awaited.keySet().stream().limit(MOST_PER_QUERY).sorted().toList();
         }
-        CompletionStage<Answer> unused = meta.ask(new Query.WhichWillsAreDue(epochs))
-                .whenComplete((answer, fault) -> {
-                    if (fault != null) {
-                        LOG.debug("no answer about wills, they will be queried again", fault);
-                    }
-                    answered(epochs, Set.copyOf(answer instanceof Answer.Epochs due ? due.epochs() : epochs));
-                });
+        CompletionStage<Answer> _ = meta.ask(new Query.WhichWillsAreDue(epochs)).whenComplete((answer, fault) -> {
+            if (fault != null) {
+                LOG.debug("no answer about wills, they will be queried again", fault);
+            }
+            answered(epochs, Set.copyOf(answer instanceof Answer.Epochs due ? due.epochs() : epochs));
+        });
     }
 
     private void answered(List<Long> asked, Set<Long> due) {

@@ -56,7 +56,7 @@ public record MetaQuotas(MetaOperations meta, MetaNodes nodes) implements Quotas
 
     private void tell(QuotaKind kind, ClientId client, Command command) {
         if (isCounted(kind, client)) {
-            CompletionStage<Void> unused = send(command).exceptionally(fault -> {
+            CompletionStage<Void> _ = send(command).exceptionally(fault -> {
                 LOG.debug("{} failed; the next connection of the client corrects the count", command, fault);
                 return null;
             });

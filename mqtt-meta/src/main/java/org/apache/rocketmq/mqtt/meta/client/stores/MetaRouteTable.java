@@ -165,7 +165,7 @@ public final class MetaRouteTable implements RouteTable, RouteCopy {
     }
 
     private void completeWith(CompletionStage<Void> sent, TopicFilter filter, Route begun) {
-        CompletionStage<Void> unused = sent.whenComplete((done, fault) -> {
+        CompletionStage<Void> _ = sent.whenComplete((done, fault) -> {
             if (fault == null) {
                 begun.added.complete(null);
             } else {
@@ -202,7 +202,7 @@ public final class MetaRouteTable implements RouteTable, RouteCopy {
             routes.putAll(begun);
         }
         if (!begun.isEmpty()) {
-            CompletionStage<Void> unused = sent.thenCompose(done -> meta.knownToAll())
+            CompletionStage<Void> _ = sent.thenCompose(done -> meta.knownToAll())
                     .whenComplete((known, fault) -> answered(begun, fault == null));
         }
         return sent;
@@ -230,8 +230,7 @@ public final class MetaRouteTable implements RouteTable, RouteCopy {
         }
         if (!begun.isEmpty()) {
             added.add(meta.knownToAll(CompletableFuture.completedStage(claim)));
-            CompletionStage<Void> unused =
-                    Stages.all(added).whenComplete((known, fault) -> answered(begun, fault == null));
+            CompletionStage<Void> _ = Stages.all(added).whenComplete((known, fault) -> answered(begun, fault == null));
         }
     }
 
@@ -308,7 +307,7 @@ public final class MetaRouteTable implements RouteTable, RouteCopy {
         }
         removing++;
         removedAtNanos[slotOf(filter)] = meta.host().nanos();
-        CompletionStage<Void> unused = sender.remove(filter).whenComplete((done, fault) -> {
+        CompletionStage<Void> _ = sender.remove(filter).whenComplete((done, fault) -> {
             if (fault != null && !meta.isClosed()) {
                 LOG.debug("route not removed, will be retried filter={}", filter, fault);
                 scheduler.after(RETRY_MILLIS, () -> retryRemove(filter));
@@ -363,8 +362,7 @@ public final class MetaRouteTable implements RouteTable, RouteCopy {
                     filters.stream().filter(routes::containsKey).toList();
             Map<TopicFilter, CompletableFuture<Void>> added = new LinkedHashMap<>();
             wanted.forEach(filter -> added.put(filter, sender.add(filter).toCompletableFuture()));
-            CompletionStage<Void> unused = CompletableFuture.allOf(
-                            added.values().toArray(CompletableFuture<?>[]::new))
+            CompletionStage<Void> _ = CompletableFuture.allOf(added.values().toArray(CompletableFuture<?>[]::new))
                     .whenComplete((done, fault) -> {
                         if (fault == null) {
                             addedAgain(loss);

@@ -123,8 +123,7 @@ public final class MetaWillStore implements Wills {
                 isOutdated = false;
             }
         }
-        CompletionStage<Answer> unused = meta.ask(
-                        new Query.DueWills(node, incarnation.getAsLong(), after, pageBytes, true))
+        CompletionStage<Answer> _ = meta.ask(new Query.DueWills(node, incarnation.getAsLong(), after, pageBytes, true))
                 .whenComplete(this::found);
     }
 
@@ -171,7 +170,7 @@ public final class MetaWillStore implements Wills {
 
     /** Reports a will that a claim has returned. */
     public void report(DueWill will) {
-        boolean unused = report(will, false);
+        var _ = report(will, false);
     }
 
     /** @return false if the will was reported recently */

@@ -84,7 +84,7 @@ final class RouteQuestions {
     }
 
     private void summarize(String branch) {
-        CompletionStage<Outcome> unused = meta.done(new Command.SummarizeRoutes(branch))
+        CompletionStage<Outcome> _ = meta.done(new Command.SummarizeRoutes(branch))
                 .whenComplete((outcome, fault) -> {
                     if (outcome != null && outcome.result() instanceof Result.StillEnding) {
                         summarize(branch);

@@ -121,7 +121,7 @@ final class RouteSender {
 
     private void completeWith(Batch batch, CompletionStage<?> sent) {
         CompletionStage<?> unusedStage = sent.whenComplete((done, fault) -> {
-            List<TopicFilter> unused = close(batch); // a command that was refused at once is still open
+            var _ = close(batch); // a command that was refused at once is still open
             for (CompletableFuture<Void> caller : batch.callers) {
                 Stages.complete(caller, fault);
             }

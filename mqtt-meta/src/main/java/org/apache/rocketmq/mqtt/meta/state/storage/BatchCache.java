@@ -61,7 +61,7 @@ final class BatchCache {
     }
 
     void read(String table, byte[] key, byte @Nullable [] content) {
-        Row unused = set(table, key, content);
+        var _ = set(table, key, content);
     }
 
     /** @param content null deletes the row */

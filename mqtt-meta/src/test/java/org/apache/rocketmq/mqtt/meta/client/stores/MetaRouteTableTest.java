@@ -165,7 +165,7 @@ final class MetaRouteTableTest {
     @Test
     void aFilterOfAnotherCommandNeedsNoneAndEndsWithoutSubscribers() {
         CompletableFuture<Void> command = new CompletableFuture<>();
-        CompletionStage<Void> unused = withGrace.addWith(List.of(filter(0), filter(1)), filters -> command);
+        CompletionStage<Void> _ = withGrace.addWith(List.of(filter(0), filter(1)), filters -> command);
         CompletableFuture<Void> added = withGrace.add(filter(1)).toCompletableFuture();
         assertThat(added).isNotDone();
 
@@ -179,7 +179,7 @@ final class MetaRouteTableTest {
 
     @Test
     void anotherCommandGetsOnlyTheMissingFilters() {
-        CompletionStage<Void> unused = withGrace.add(filter(0));
+        var _ = withGrace.add(filter(0));
 
         assertThat(withGrace.addWith(List.of(filter(0), filter(1), filter(1)), CompletableFuture::completedFuture))
                 .isCompletedWithValue(List.of(filter(1)));
