@@ -14,7 +14,7 @@ mkdir -p "$WORK/bin" "$WORK/conf" "$WORK/lib-embedded" "$WORK/java/bin" && cp "$
 # It becomes ready and ends on a signal as Java does. With JAVA_FAILS it ends with that exit code.
 cat >"$WORK/java/bin/java" <<'END'
 #!/bin/sh
-[ "$1" != -version ] || { echo 'openjdk version "17.0.1"' >&2; exit; }
+[ "$1" != -version ] || { echo 'openjdk version "25.0.1"' >&2; exit; }
 [ -z "$JAVA_FAILS" ] || exit "$JAVA_FAILS"
 for word in "$@"; do
     [ "$last" != --ready-file ] || ready=$word

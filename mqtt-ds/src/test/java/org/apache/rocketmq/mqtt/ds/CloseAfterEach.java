@@ -29,7 +29,7 @@ final class CloseAfterEach implements AfterEachCallback {
     @Override
     public void afterEach(ExtensionContext test) {
         CompletableFuture<?>[] closing = open.stream()
-                .map(each -> CompletableFuture.runAsync(() -> close(each)))
+                .map(each -> CompletableFuture.runAsync(() -> close(each), Thread::startVirtualThread))
                 .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(closing).join();
         scheduler.close();

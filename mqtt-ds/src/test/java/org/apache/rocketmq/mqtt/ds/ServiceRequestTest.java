@@ -49,7 +49,7 @@ final class ServiceRequestTest {
     @Test
     void aProducerReceivesTheAnswerOfADevice() throws Exception {
         Subscriber device = GATEWAY.subscribe(topic);
-        CompletableFuture<Message> answered = CompletableFuture.supplyAsync(this::request);
+        CompletableFuture<Message> answered = CompletableFuture.supplyAsync(this::request, Thread::startVirtualThread);
         await().atMost(20, SECONDS).until(() -> device.received().size() == 1);
         PublishProperties request = device.received().get(0).properties();
         assertThat(request.expiresAtMillis()).isPositive();

@@ -157,7 +157,7 @@ final class TestGateways implements AutoCloseable {
     @Override
     public void close() {
         CompletableFuture<?>[] closing = gateways.values().stream()
-                .map(each -> CompletableFuture.runAsync(each::end))
+                .map(each -> CompletableFuture.runAsync(each::end, Thread::startVirtualThread))
                 .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(closing).join();
         gateways.clear();

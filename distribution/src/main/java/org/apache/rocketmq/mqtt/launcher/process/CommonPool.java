@@ -4,8 +4,9 @@ package org.apache.rocketmq.mqtt.launcher.process;
 import org.apache.rocketmq.mqtt.common.runtime.HostProcess;
 
 /**
- * With fewer than three processors, Java starts a thread for each asynchronous step of a {@code CompletableFuture}. Each
- * answer to the JDK's HTTP client has such a step, and so has each log entry at a follower of the Raft library.
+ * With fewer than three processors, Java has a single thread for the asynchronous steps of all {@code CompletableFuture}s. Each
+ * answer to the JDK's HTTP client has such a step, and so has each log entry at a follower of the Raft library. With a second thread,
+ * a step that waits does not stop all others.
  */
 public final class CommonPool {
 

@@ -501,8 +501,8 @@ final class BridgeTest extends DeviceFixture {
         Device old = there(server).subscribe(all);
 
         for (String level : numbers(0, 25)) {
-            CompletableFuture<Void> writer =
-                    CompletableFuture.runAsync(() -> retain(moved, level, "here", MqttQos.AT_LEAST_ONCE));
+            CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                    () -> retain(moved, level, "here", MqttQos.AT_LEAST_ONCE), Thread::startVirtualThread);
             retain(old, level, "there", MqttQos.AT_LEAST_ONCE);
             writer.join();
         }

@@ -113,7 +113,8 @@ final class Mqtt5BackendTest {
         DefaultMQProducer service = producer(gateway);
         try (Mqtt5Publishes received = device.publishes(MqttGlobalPublishFilter.SUBSCRIBED)) {
             subscribe(device, first + "/ask");
-            CompletableFuture<Message> answer = CompletableFuture.supplyAsync(() -> request(service));
+            CompletableFuture<Message> answer =
+                    CompletableFuture.supplyAsync(() -> request(service), Thread::startVirtualThread);
 
             Mqtt5Publish request = received.receive(30, SECONDS).orElseThrow();
             assertThat(request.getPayloadAsBytes()).isEqualTo(bytes("how warm?"));

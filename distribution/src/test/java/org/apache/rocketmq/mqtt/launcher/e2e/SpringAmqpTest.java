@@ -103,7 +103,8 @@ final class SpringAmqpTest extends AmqpFixture {
     void aDeviceAnswersATemplate() throws Exception {
         device.subscribe(first + "/ask");
         CompletableFuture<Object> answer = CompletableFuture.supplyAsync(
-                () -> template.convertSendAndReceive("amq.topic", first + ".ask", "how warm?"));
+                () -> template.convertSendAndReceive("amq.topic", first + ".ask", "how warm?"),
+                Thread::startVirtualThread);
 
         Mqtt5Publish request = device.next();
         device.client

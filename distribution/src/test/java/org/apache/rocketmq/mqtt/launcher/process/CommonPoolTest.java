@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import org.apache.rocketmq.mqtt.common.process.Jvm;
 import org.apache.rocketmq.mqtt.launcher.Gateway;
 import org.apache.rocketmq.mqtt.launcher.MetaMain;
@@ -17,7 +17,7 @@ final class CommonPoolTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Gateway.class, MetaMain.class})
-    void asynchronousStepsShareThreadsOnTwoProcessors(Class<?> main, @TempDir Path logs) throws Exception {
+    void asynchronousStepsHaveTwoThreadsOnTwoProcessors(Class<?> main, @TempDir Path logs) throws Exception {
         Process process = new ProcessBuilder(
                         Jvm.JAVA,
                         "-XX:ActiveProcessorCount=2",
@@ -32,20 +32,17 @@ final class CommonPoolTest {
                 .start();
 
         assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                .contains("ForkJoinPool.commonPool-worker");
+                .contains("threads: 2");
         assertThat(process.waitFor()).isZero();
     }
 
-    /** Prints the thread of an asynchronous step, after the class is loaded as by a program that embeds it. */
+    /** Prints the number of threads, after the class is loaded as by a program that embeds it. */
     static final class Probe {
         private Probe() {}
 
         public static void main(String[] args) throws Exception {
             Class.forName(args[0]);
-            CompletableFuture<String> thread = new CompletableFuture<>();
-            thread.defaultExecutor()
-                    .execute(() -> thread.complete(Thread.currentThread().getName()));
-            System.out.println(thread.get());
+            System.out.println("threads: " + ForkJoinPool.getCommonPoolParallelism());
             System.exit(0); // the thread of Logback may be no daemon
         }
     }

@@ -55,7 +55,7 @@ public final class HealthyClients {
         MetricsPage begun = gateway.page();
         long end = System.nanoTime() + seconds * 1_000_000_000L;
         Memory most = memory;
-        CompletableFuture<Void> running = CompletableFuture.runAsync(hostileLoad);
+        CompletableFuture<Void> running = CompletableFuture.runAsync(hostileLoad, Thread::startVirtualThread);
         while (System.nanoTime() - end < 0 || !running.isDone()) {
             most = most.most(gateway.memory());
             Pacer.sleep(0.5);

@@ -166,19 +166,21 @@ class ProxyTest {
         int numbers = 20_000;
         try (Socket near = connect();
                 Socket far = accept()) {
-            CompletableFuture<Void> sender = CompletableFuture.runAsync(() -> {
-                try {
-                    for (int i = 0; i < numbers; i++) {
-                        if (i % 200 == 0) {
-                            proxy.become(i % 400 == 0 ? new Condition(Mode.SLOW, 2, 10_000_000) : FORWARD);
+            CompletableFuture<Void> sender = CompletableFuture.runAsync(
+                    () -> {
+                        try {
+                            for (int i = 0; i < numbers; i++) {
+                                if (i % 200 == 0) {
+                                    proxy.become(i % 400 == 0 ? new Condition(Mode.SLOW, 2, 10_000_000) : FORWARD);
+                                }
+                                send(near, String.format("%08d", i));
+                            }
+                            proxy.become(FORWARD);
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
                         }
-                        send(near, String.format("%08d", i));
-                    }
-                    proxy.become(FORWARD);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
+                    },
+                    Thread::startVirtualThread);
             for (int i = 0; i < numbers; i++) {
                 assertThat(receive(far, 8)).isEqualTo(String.format("%08d", i));
             }

@@ -21,7 +21,7 @@ class LineupTest {
 
     @BeforeEach
     void install() throws IOException {
-        install("rocketmq-5.5.0/rocketmq-broker-5.5.0.jar");
+        install("rocketmq-5.5.1/rocketmq-broker-5.5.1.jar");
         install("HiveMq/HiveMq.class");
         install("Moquette/Moquette.class");
         install("bin/mosquitto");
@@ -49,8 +49,8 @@ class LineupTest {
     void takesAnUnmodifiedBrokerAndAllInstalledServers() throws Exception {
         assertThat(titles())
                 .containsExactly(
-                        "this gateway, broker 5.5.0",
-                        "RocketMQ SDK, broker 5.5.0",
+                        "this gateway, broker 5.5.1",
+                        "RocketMQ SDK, broker 5.5.1",
                         "HiveMQ CE",
                         "mosquitto",
                         "Moquette");
@@ -64,7 +64,7 @@ class LineupTest {
 
     @Test
     void theShortFormHasTheSdkAndMoquetteOnlyByName() throws Exception {
-        assertThat(titles("--short")).containsExactly("this gateway, broker 5.5.0", "HiveMQ CE", "mosquitto");
+        assertThat(titles("--short")).containsExactly("this gateway, broker 5.5.1", "HiveMQ CE", "mosquitto");
         assertThat(lineup("--short").leftOut())
                 .contains("Moquette is left out: --short has it only if --servers names it");
         assertThat(titles("--short", "--servers", "moquette")).containsExactly("Moquette");
@@ -93,8 +93,8 @@ class LineupTest {
                 .hasMessage("--gateways: 2 (expected with the embedded broker: 1)");
         assertThatThrownBy(() -> lineup("--gateway-env", "maxConn=1"))
                 .hasMessage("--gateway-env: maxConn=1 (expected: MQTT_NAME=VALUE)");
-        assertThatThrownBy(() -> lineup("--rocketmq", "5.5.0,5.5.0"))
-                .hasMessage("--rocketmq: 5.5.0 twice (expected: each release once)");
+        assertThatThrownBy(() -> lineup("--rocketmq", "5.5.1,5.5.1"))
+                .hasMessage("--rocketmq: 5.5.1 twice (expected: each release once)");
     }
 
     @Test

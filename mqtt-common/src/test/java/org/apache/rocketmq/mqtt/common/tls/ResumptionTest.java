@@ -95,14 +95,16 @@ final class ResumptionTest {
     }
 
     private CompletionStage<Void> answer() {
-        return CompletableFuture.runAsync(() -> {
-            try (SSLSocket accepted = (SSLSocket) door.accept()) {
-                accepted.setSoTimeout(PATIENCE_MILLIS);
-                accepted.startHandshake();
-                accepted.getOutputStream().write(1);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e); // the client reports the failure
-            }
-        });
+        return CompletableFuture.runAsync(
+                () -> {
+                    try (SSLSocket accepted = (SSLSocket) door.accept()) {
+                        accepted.setSoTimeout(PATIENCE_MILLIS);
+                        accepted.startHandshake();
+                        accepted.getOutputStream().write(1);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e); // the client reports the failure
+                    }
+                },
+                Thread::startVirtualThread);
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.auth;
 
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.JSONObjectUtils;
@@ -40,10 +42,13 @@ final class JwkSetReader {
         for (Map<String, Object> each : members(content)) {
             try {
                 JWK key = JWK.parse(each).toPublicJWK();
+                if (key instanceof ECKey ofCurve) {
+                    var _ = ofCurve.toECPublicKey(); // the library also parses curves that Java cannot use
+                }
                 if (key != null) { // null for a secret
                     keys.add(key);
                 }
-            } catch (ParseException | IllegalArgumentException e) {
+            } catch (ParseException | JOSEException | IllegalArgumentException e) {
                 faults.add("kid=" + LogText.of(String.valueOf(each.get("kid"))) + ": " + e.getMessage());
             }
         }

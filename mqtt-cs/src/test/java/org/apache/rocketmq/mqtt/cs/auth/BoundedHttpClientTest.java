@@ -47,18 +47,20 @@ final class BoundedHttpClientTest {
 
     /** @param answers responses on each connection before it is closed after a further request */
     private void serve(int... answers) {
-        CompletableFuture<Void> _ = CompletableFuture.runAsync(() -> {
-            try {
-                for (int most : answers) {
-                    try (Socket connection = service.accept()) {
-                        connections.incrementAndGet();
-                        answer(connection, most);
+        CompletableFuture<Void> _ = CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        for (int most : answers) {
+                            try (Socket connection = service.accept()) {
+                                connections.incrementAndGet();
+                                answer(connection, most);
+                            }
+                        }
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
                     }
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+                },
+                Thread::startVirtualThread);
     }
 
     private void answer(Socket connection, int most) throws IOException {

@@ -180,15 +180,17 @@ final class MqttServerTest {
         deaf.send(connect("deaf"));
         byte[][] pings = IntStream.range(0, 10_000).mapToObj(i -> pingReq()).toArray(byte[][]::new);
         byte[] many = Bytes.joined(pings);
-        CompletableFuture<Void> sending = CompletableFuture.runAsync(() -> {
-            try {
-                for (int i = 0; i < 2_000; i++) { // 40 MB
-                    deaf.send(many);
-                }
-            } catch (IOException closed) {
-                throw new IllegalStateException(closed);
-            }
-        });
+        CompletableFuture<Void> sending = CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        for (int i = 0; i < 2_000; i++) { // 40 MB
+                            deaf.send(many);
+                        }
+                    } catch (IOException closed) {
+                        throw new IllegalStateException(closed);
+                    }
+                },
+                Thread::startVirtualThread);
         assertThatThrownBy(() -> sending.get(3, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
         assertThat(servers.memory()).isLessThan(8 << 20);
         servers.client(server, "another").ping();
@@ -203,7 +205,7 @@ final class MqttServerTest {
         fakes.appends.shut();
         client.send(publish("a", "m", 1, 7));
         await().until(() -> fakes.appends.size() == 1);
-        CompletableFuture<Void> closing = CompletableFuture.runAsync(server::close);
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(server::close, Thread::startVirtualThread);
         await().pollDelay(Duration.ofMillis(200)).until(() -> !closing.isDone());
         fakes.appends.open();
         assertThat(client.receive(4)).isEqualTo("40020007");
@@ -221,7 +223,7 @@ final class MqttServerTest {
         for (int i = 0; i < 20; i++) {
             clients.add(servers.client(server, "c" + i));
         }
-        CompletableFuture<Void> closing = CompletableFuture.runAsync(server::close);
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(server::close, Thread::startVirtualThread);
         await().until(() -> fakes.meters.count("mqtt_disconnects", "reason", "shutdown") > 0);
 
         assertThat(fakes.meters.gauge("mqtt_connections")).as("not all at once").isPositive();

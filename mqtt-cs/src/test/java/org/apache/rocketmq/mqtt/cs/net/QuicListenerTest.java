@@ -365,7 +365,7 @@ final class QuicListenerTest {
             client.expect(Bytes.bytes(0x20));
             client.in.skipNBytes(client.in.readUnsignedByte());
 
-            CompletableFuture<Void> stopped = CompletableFuture.runAsync(server::stop);
+            CompletableFuture<Void> stopped = CompletableFuture.runAsync(server::stop, Thread::startVirtualThread);
             byte[] last = client.in.readAllBytes();
             assertThatThrownBy(() -> open(server)).isInstanceOf(IOException.class);
             client.close();

@@ -370,15 +370,17 @@ final class WebSocketListenerTest {
             assertThat(writer.receive(4)).isEqualTo("20020000");
             server.fakes.appends.shut();
             String filling = "x".repeat(60_000);
-            CompletableFuture<Void> sending = CompletableFuture.runAsync(() -> {
-                try {
-                    for (int i = 1; i <= 500; i++) { // 30 MB
-                        writer.send(publish("a", filling, 1, i));
-                    }
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
+            CompletableFuture<Void> sending = CompletableFuture.runAsync(
+                    () -> {
+                        try {
+                            for (int i = 1; i <= 500; i++) { // 30 MB
+                                writer.send(publish("a", filling, 1, i));
+                            }
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    },
+                    Thread::startVirtualThread);
             assertThatThrownBy(() -> sending.get(3, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
             assertThat(server.fakes.appends.size()).isLessThanOrEqualTo(64);
             assertThat(server.memory()).isLessThan(8 << 20);

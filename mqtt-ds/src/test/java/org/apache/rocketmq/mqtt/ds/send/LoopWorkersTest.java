@@ -35,7 +35,8 @@ final class LoopWorkersTest {
     void anItemDoesNotOvertakeOneFromAnotherThread_MQTT_4_6_0_5() {
         onLoop(() -> {
             workers.add("key", "a");
-            CompletableFuture.runAsync(() -> workers.add("key", "b")).join();
+            CompletableFuture.runAsync(() -> workers.add("key", "b"), Thread::startVirtualThread)
+                    .join();
             workers.release("key", created.get(0));
             workers.add("key", "c");
         });

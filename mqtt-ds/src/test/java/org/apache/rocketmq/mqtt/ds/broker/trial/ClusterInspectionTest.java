@@ -30,7 +30,7 @@ final class ClusterInspectionTest {
 
             BrokerFacts facts = done(cluster.facts(servers.get(0)));
 
-            assertThat(facts.versionText()).isEqualTo("5.5.0");
+            assertThat(facts.versionText()).isEqualTo("5.5.1");
             assertThat(facts.isOn("enableLmq")).isTrue();
             assertThat(facts.pull()).isEqualTo(LightQueuePull.ANSWERED);
             assertThat(Requirement.checkAll(facts)).isEmpty();
