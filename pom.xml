@@ -48,7 +48,8 @@
     <os.test.flags/>
 
     <!-- Prove every bump by a real resolve, classifiers included: a listed version is not always one that can be fetched. -->
-    <netty.version>4.2.22.Final</netty.version>
+    <!-- After a reset, epoll of 4.2.22 closes a half-closed channel, and the session loses packets that it has read: see PipelinedPacketsTest. -->
+    <netty.version>4.2.21.Final</netty.version>
     <rocketmq.version>5.5.1</rocketmq.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("packaged")
 final class DebianPackageTest {
 
-    private static final String VERSION = Build.read().version().replace("-SNAPSHOT", "~SNAPSHOT");
+    private static final String VERSION = Build.read().version().replace("-SNAPSHOT", "~snapshot");
     private static final String PROGRAM = "usr/share/rocketmq-mqtt";
 
     @TempDir

@@ -24,19 +24,6 @@ class RealRocketMqTest {
     @Nested
     class Version5 extends RocketMqContract {
         Version5() {
-            super(Flavour.V5, false);
-        }
-
-        @Override
-        Servers start(Path folder) throws IOException {
-            return new RealServers(setup, folder);
-        }
-    }
-
-    @Nested
-    @Tag("slow")
-    class Version551 extends RocketMqContract {
-        Version551() {
             super(Flavour.V5_5_1, false);
         }
 
@@ -50,7 +37,7 @@ class RealRocketMqTest {
     @Tag("slow")
     class Version5WithRocksDb extends RocketMqContract {
         Version5WithRocksDb() {
-            super(Flavour.V5, true);
+            super(Flavour.V5_5_1, true);
         }
 
         @Override

@@ -50,9 +50,7 @@ final class RealServers implements Servers {
     RealServers(BrokerSetup setup, Path folder) throws IOException {
         this.folder = folder;
         this.setup = setup;
-        this.classPath = setup.flavour() == Flavour.V5_5_1
-                ? "../mqtt-embedded/proxy/target/lib/*"
-                : setup.isV5() ? librariesOfThisJvm() : "../mqtt-embedded/rocketmq-4.9/target/lib/*";
+        this.classPath = setup.isV5() ? librariesOfThisJvm() : "../mqtt-embedded/rocketmq-4.9/target/lib/*";
         Path conf = Files.createDirectories(folder.resolve("conf"));
         for (String part : List.of("namesrv", "broker")) {
             Files.writeString(
