@@ -33,6 +33,7 @@
   </modules>
 
   <properties>
+    <!-- As RocketMQ asks for them; only the embedded broker has them. -->
     <opentelemetry.version>1.47.0</opentelemetry.version>
     <grpc.version>1.53.0</grpc.version>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -67,7 +68,7 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <zstd-jni.version>1.6.0-3</zstd-jni.version><!-- RocketMQ asks for one that reads beyond its bounds: CVE-2026-87795 and others -->
     <lz4-java.version>1.17.1</lz4-java.version><!-- RocketMQ asks for one with CVE-2026-59949 -->
-    <rocksdbjni.version>10.10.1.1</rocksdbjni.version>
+    <rocksdbjni.version>10.10.1.1</rocksdbjni.version><!-- with 11, the embedded RocketMQ crashes: see CompactionFilterTest -->
     <rocksdb.classifier>linux64</rocksdb.classifier><!-- has x86-64 and ARM64, as the one for macOS has -->
     <ratis.version>3.3.0</ratis.version>
     <spring.version>7.1.1</spring.version>

@@ -99,6 +99,7 @@
     <allow pkg="org.apache.rocketmq.mqtt.embedded"/>
     <disallow pkg="org.apache.rocketmq.mqtt"/>
     <allow pkg="org.apache.rocketmq"/>
+    <allow pkg="org.rocksdb"/>
   </subpackage>
 
   <!-- Whole gateways against real clients. -->
