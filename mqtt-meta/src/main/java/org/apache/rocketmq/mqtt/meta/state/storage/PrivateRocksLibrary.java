@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state.storage;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
@@ -37,6 +41,10 @@ final class PrivateRocksLibrary {
 
     private static final int SYMBOL_BYTES = 24;
 
+    // The names have the same length, so that one can replace the other inside a library.
+    private static final String RUNTIME = "libstdc++.so.6";
+    private static final String OWN_RUNTIME = "libstdc++.mqtt";
+
     private PrivateRocksLibrary() {}
 
     /** @param folder takes a changed copy of the library */
@@ -46,11 +54,50 @@ final class PrivateRocksLibrary {
             byte[] library = Objects.requireNonNull(packed, name + " is not in the jar of RocksDB")
                     .readAllBytes();
             weakenUniqueSymbols(library);
+            Optional<Path> runtime = loadedRuntime();
+            if (runtime.isPresent()) {
+                loadCopy(runtime.get(), folder);
+                renameRuntime(library);
+            }
             Files.write(
                     folder.resolve(Environment.getJniLibraryFileName("rocksdbjni")),
                     library); // RocksDB looks for this name
         }
         RocksDB.loadLibrary(List.of(folder.toString()));
+    }
+
+    /** The file of the C++ runtime, if this process has loaded it. */
+    private static Optional<Path> loadedRuntime() throws IOException {
+        return Files.readAllLines(Path.of("/proc/self/maps"), ISO_8859_1).stream()
+                .filter(line -> line.contains("/" + RUNTIME))
+                .map(line -> Path.of(line.substring(line.indexOf('/'))))
+                .findFirst();
+    }
+
+    /**
+     * Some JVMs, such as Temurin, do not load the C++ runtime, so the broker's RocksDB loads it. That RocksDB contains parts
+     * of an older runtime, and the linker binds the runtime's own calls to these parts. Our RocksDB would get objects that
+     * the older code has initialized, and crash. A copy with another name is bound to itself.
+     * See {@code BrokerPluginTest#sessionSurvivesTheKillOfABroker5WithItsOwnRocksDb}.
+     */
+    @SuppressWarnings("restricted")
+    private static void loadCopy(Path runtime, Path folder) throws IOException {
+        byte[] copy = Files.readAllBytes(runtime);
+        weakenUniqueSymbols(copy);
+        renameRuntime(copy);
+        System.load(
+                Files.write(folder.resolve(OWN_RUNTIME), copy).toAbsolutePath().toString());
+    }
+
+    /** Changes the name that the runtime gives itself, or by which a library asks for it. */
+    static void renameRuntime(byte[] library) {
+        byte[] name = (RUNTIME + '\0').getBytes(ISO_8859_1);
+        byte[] own = OWN_RUNTIME.getBytes(ISO_8859_1);
+        for (int at = 0; at <= library.length - name.length; at++) {
+            if (library[at] == name[0] && Arrays.equals(library, at, at + name.length, name, 0, name.length)) {
+                System.arraycopy(own, 0, library, at, own.length);
+            }
+        }
     }
 
     /** Has the effect of GCC's {@code -fno-gnu-unique}: libraries that Java loads do not share weak symbols. */

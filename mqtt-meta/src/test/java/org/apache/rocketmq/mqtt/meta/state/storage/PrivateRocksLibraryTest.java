@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state.storage;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +20,15 @@ final class PrivateRocksLibraryTest {
         PrivateRocksLibrary.weakenUniqueSymbols(library);
 
         assertThat(library).isEqualTo(withSymbols(0x21, 0x12, 0x26));
+    }
+
+    @Test
+    void renamesOnlyTheWholeNameOfTheRuntime() {
+        byte[] library = "libstdc++.so.6.0\0libstdc++.so.6\0".getBytes(ISO_8859_1);
+
+        PrivateRocksLibrary.renameRuntime(library);
+
+        assertThat(library).asString(ISO_8859_1).isEqualTo("libstdc++.so.6.0\0libstdc++.mqtt\0");
     }
 
     @Test
