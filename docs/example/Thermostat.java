@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.example;
 
 import java.nio.charset.StandardCharsets;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;

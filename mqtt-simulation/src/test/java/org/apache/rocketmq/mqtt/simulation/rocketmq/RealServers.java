@@ -50,7 +50,10 @@ final class RealServers implements Servers {
     RealServers(BrokerSetup setup, Path folder) throws IOException {
         this.folder = folder;
         this.setup = setup;
-        this.classPath = setup.isV5() ? librariesOfThisJvm() : "../mqtt-embedded/rocketmq-4.9/target/lib/*";
+        // This JVM lacks the libraries of the controller.
+        this.classPath = setup.replication().hasController()
+                ? "../mqtt-embedded/proxy/target/lib/*"
+                : setup.isV5() ? librariesOfThisJvm() : "../mqtt-embedded/rocketmq-4.9/target/lib/*";
         Path conf = Files.createDirectories(folder.resolve("conf"));
         for (String part : List.of("namesrv", "broker")) {
             Files.writeString(
