@@ -12,7 +12,7 @@
   <description>The libraries of a Kafka server, which a test starts as a process. Not shipped.</description>
 
   <properties>
-    <kafka.version>3.9.1</kafka.version>
+    <kafka.version>4.4.0</kafka.version>
   </properties>
 
   <dependencies>
@@ -33,7 +33,7 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
-      <version>1.7.36</version>
+      <version>1.7.36</version><!-- as Kafka's slf4j-api -->
     </dependency>
   </dependencies>
 

@@ -13,7 +13,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release><!-- the job runs in a cluster of Flink 1.20, which has no newer Java -->
-    <flink.version>1.20.3</flink.version>
+    <flink.version>1.20.3</flink.version><!-- the connector for RabbitMQ has no release for Flink 2 -->
   </properties>
 
   <dependencies>

@@ -10,6 +10,8 @@ import org.springframework.amqp.core.Queue;
 import org.springframework.amqp.core.QueueBuilder;
 import org.springframework.amqp.rabbit.annotation.RabbitListener;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
+import org.springframework.amqp.support.converter.MessageConverter;
+import org.springframework.amqp.support.converter.SimpleMessageConverter;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.messaging.handler.annotation.Header;
@@ -26,6 +28,12 @@ class Payments {
 
     Payments(RabbitTemplate template) {
         this.template = template;
+    }
+
+    /** Spring Boot would otherwise send the texts as JSON. Static, because the template of this class needs it. */
+    @Bean
+    static MessageConverter plainText() {
+        return new SimpleMessageConverter();
     }
 
     @Bean
