@@ -7,11 +7,11 @@ usage() {
     cat <<'END'
 usage: mqtt-bench/figures.sh FOLDER [--parts LIST] [--rounds N] [--rocketmq BROKER] [--trial]
 
-Measures the figures of docs/reference/benchmarks.md, in about half an hour on two cores. The host must be idle. Writes the tables
+Measures the figures of docs/reference/benchmarks.md, in about 45 minutes on two cores. The host must be idle. Writes the tables
 to FOLDER/figures.md and the chart to FOLDER/figures.svg. The same command continues an interrupted run: it skips the parts that
 have finished. To repeat a part, delete its folder. RocketMQ opens its port for replication on all addresses of the host.
 
-  --parts LIST       some of storm,service,fleet,clients,amqp,front,heap,kill
+  --parts LIST       some of storm,cluster,service,fleet,clients,amqp,front,heap,kill
   --rounds N         turns of each server with each work (3)
   --rocketmq BROKER  the version (5.5.1) or lib/ of a release, for the comparisons; front and kill use that of the distribution
   --trial            tiny sizes, to see that all parts run; the figures mean nothing
@@ -31,7 +31,7 @@ esac
 OUT=$1
 shift
 
-ALL=storm,service,fleet,clients,amqp,front,heap,kill
+ALL=storm,cluster,service,fleet,clients,amqp,front,heap,kill
 PARTS=$ALL ROUNDS=3 BROKER=5.5.1 TRIAL=''
 while [ $# -gt 0 ]; do
     case $1 in
@@ -67,19 +67,22 @@ printf '%s\n' "$SETUP" >"$OUT/setup.txt" || exit 1
 # size USUAL TINY
 size() { if [ -n "$TRIAL" ]; then echo "$2"; else echo "$1"; fi; }
 
-# compare SERVERS WORK WARM-UP SECONDS [ROUNDS]
+# compare SERVERS WORK WARM-UP SECONDS ROUNDS [OPTION...]
 compare() {
-    "$HERE/servers.sh" "$OUT/$part" --short --rocketmq "$BROKER" --servers "$1" --only "$2" --warmup "$(size "$3" 0)" \
-        --seconds "$(size "$4" 1)" --rounds "$(size "${5:-$ROUNDS}" 1)" --scale "$(size 100 2)"
+    servers=$1 work=$2 warmup=$3 seconds=$4 rounds=$5
+    shift 5
+    "$HERE/servers.sh" "$OUT/$part" --short --rocketmq "$BROKER" --servers "$servers" --only "$work" --warmup "$(size "$warmup" 0)" \
+        --seconds "$(size "$seconds" 1)" --rounds "$(size "$rounds" 1)" --scale "$(size 100 2)" "$@"
 }
 
 measure() {
     case $part in
-        storm) compare gateway,hivemq storm 1 1 ;;
-        service) compare gateway,sdk service-topic,service-p2p,service-topic-max 30 4 ;;
-        fleet) compare gateway,hivemq commands-stored,commands-stored-max,qos2-stored,telemetry,backlog,fanout 45 4 ;;
-        clients) compare gateway,hivemq,rabbitmq,mosquitto pairs,inflight,connect 30 2 ;;
-        amqp) compare gateway,rabbitmq amqp1 80 3 ;;
+        storm) compare gateway,hivemq storm 1 1 "$ROUNDS" ;;
+        cluster) compare gateway storm 1 1 "$ROUNDS" --nodes 3 ;;
+        service) compare gateway,sdk service-topic,service-p2p,service-topic-max 30 4 "$ROUNDS" ;;
+        fleet) compare gateway,hivemq commands-stored,commands-stored-max,qos2-stored,telemetry,backlog,fanout 45 4 "$ROUNDS" ;;
+        clients) compare gateway,hivemq,rabbitmq,mosquitto pairs,inflight,connect 30 2 "$ROUNDS" ;;
+        amqp) compare gateway,rabbitmq amqp1 80 3 "$ROUNDS" ;;
         heap) compare gateway heap 0 1 1 ;;
         front)
             "$HERE/faults.sh" front --json --parts latency,second --receivers 200 --n "$(size 10000 200)" \

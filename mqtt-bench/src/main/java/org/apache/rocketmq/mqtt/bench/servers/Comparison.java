@@ -78,16 +78,15 @@ record Comparison(String part, String heading, List<Server> servers, List<Line> 
     private static final String PAIRS = "10 pairs of clients, 1,000 messages/s";
     private static final String CONNECT = "2,000 clients connect and subscribe in a second";
 
+    private static final List<Line> STORM = List.of(
+            new Line("10,000 new devices connect", Workload.STORM, Figure.FIRST_CONNECT, false),
+            new Line("all links break, and all return", Workload.STORM, Figure.RETURN, false),
+            new Line(WAITING, Workload.STORM, Figure.RETURN_TO_COMMANDS, true),
+            new Line(WAITING, Workload.STORM, Figure.BYSTANDER, false));
+
     static final List<Comparison> ALL = List.of(
-            new Comparison(
-                    "storm",
-                    "A fleet that returns",
-                    List.of(Server.GATEWAY, Server.HIVEMQ),
-                    List.of(
-                            new Line("10,000 new devices connect", Workload.STORM, Figure.FIRST_CONNECT, false),
-                            new Line("all links break, and all return", Workload.STORM, Figure.RETURN, false),
-                            new Line(WAITING, Workload.STORM, Figure.RETURN_TO_COMMANDS, true),
-                            new Line(WAITING, Workload.STORM, Figure.BYSTANDER, false))),
+            new Comparison("storm", "A fleet that returns", List.of(Server.GATEWAY, Server.HIVEMQ), STORM),
+            new Comparison("cluster", "The same fleet at three nodes", List.of(Server.GATEWAY), STORM),
             new Comparison(
                     "service",
                     "A service",

@@ -71,33 +71,50 @@ final class Distribution {
         return true;
     }
 
-    /** Gateways beside an unmodified broker. Several share a separate metadata member. */
-    Launcher beside(RocketMqRelease rocketMq, int gateways) {
+    /**
+     * Gateways beside an unmodified broker.
+     *
+     * @param areEqual whether each has a metadata member. Otherwise several share a separate one
+     */
+    Launcher beside(RocketMqRelease rocketMq, int gateways, boolean areEqual) {
         return processes -> {
             String names = HOST + ":" + rocketMq.start(processes).port();
             Map<String, String> broker = Map.of("MQTT_NAMESRV_ADDR", names);
             Endpoint endpoint = gateways == 1
                     ? start(processes, "gateway", List.of(), broker, FreePorts.find(3))
-                    : startCluster(processes, broker, gateways);
+                    : startCluster(processes, broker, gateways, areEqual);
             return endpoint.with("namesrv", names);
         };
     }
 
-    private Endpoint startCluster(Processes processes, Map<String, String> broker, int count) throws IOException {
+    private Endpoint startCluster(Processes processes, Map<String, String> broker, int count, boolean areEqual)
+            throws IOException {
         Map<String, String> variables = new HashMap<>(broker);
-        variables.put("MQTT_META_ADDR", startMember(processes, Map.of()));
-
-        List<Endpoint> gateways = new ArrayList<>();
         List<Long> pids = new ArrayList<>();
-        for (int number = 1; number <= count; number++) {
-            String name = "gateway-" + number;
-            List<Integer> ports = FreePorts.find(4);
-            variables.putAll(ofClusterNode(name, ports.get(3)));
-            Endpoint gateway = start(processes, name, List.of(), variables, ports);
-            gateways.add(gateway);
-            pids.addAll(gateway.pids());
+        if (!areEqual) {
+            variables.put("MQTT_META_ADDR", startMember(processes, Map.of()));
+            pids.add(pid(processes, "meta", Script.META));
         }
-        pids.add(pid(processes, "meta", Script.META));
+        List<Integer> ports = FreePorts.find(5 * count);
+        List<Integer> memberPorts = ports.subList(4 * count, 5 * count);
+        List<ChildProcess> starts = new ArrayList<>();
+        for (int i = 0; i < count; i++) { // an equal node is not ready before the others run
+            List<Integer> own = ports.subList(4 * i, 4 * i + 4);
+            variables.putAll(ofClusterNode(nameOfNode(i), own.get(3)));
+            if (areEqual) {
+                variables.putAll(ofEqualNode(memberPorts, i));
+            }
+            ChildProcess gateway =
+                    prepare(processes, nameOfNode(i), List.of(), variables, own, areEqual ? "ready" : "");
+            gateway.begin();
+            starts.add(gateway);
+        }
+        List<Endpoint> gateways = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            starts.get(i).awaitReady();
+            gateways.add(endpoint(processes, nameOfNode(i), ports.subList(4 * i, 4 * i + 4)));
+            pids.addAll(i, gateways.get(i).pids());
+        }
         Endpoint all =
                 new Endpoint(gateways.get(0).port(), pids, gateways.get(0).arguments());
         for (String name : List.of("port", "metrics-url")) {
@@ -134,6 +151,19 @@ final class Distribution {
                 HOST,
                 "MQTT_PEER_ADDRESS",
                 HOST + ":" + peerPort);
+    }
+
+    /** The variables with which a gateway is also a metadata member. */
+    static Map<String, String> ofEqualNode(List<Integer> memberPorts, int index) {
+        return Map.of(
+                "MQTT_CLUSTER_NODES",
+                memberPorts.stream().map(port -> HOST + ":" + port).collect(Collectors.joining(",")),
+                "MQTT_SELF_ADDRESS",
+                HOST + ":" + memberPorts.get(index));
+    }
+
+    static String nameOfNode(int index) {
+        return "gateway-" + (index + 1);
     }
 
     /** Starts a script with the home folder of this name, without waiting. */
@@ -183,6 +213,19 @@ final class Distribution {
     private Endpoint start(
             Processes processes, String name, List<String> options, Map<String, String> own, List<Integer> ports)
             throws IOException {
+        prepare(processes, name, options, own, ports, "").start();
+        return endpoint(processes, name, ports);
+    }
+
+    /** @param readyText what the gateway writes into its file when it is ready */
+    private ChildProcess prepare(
+            Processes processes,
+            String name,
+            List<String> options,
+            Map<String, String> own,
+            List<Integer> ports,
+            String readyText)
+            throws IOException {
         Path home = processes.homeOf(name);
         Path run = Files.createDirectory(home.resolve("run"));
         for (Path archive : archives) {
@@ -200,10 +243,10 @@ final class Distribution {
         variables.putAll(settings);
         List<String> command = new ArrayList<>(List.of(path(Script.GATEWAY), "start", "--foreground"));
         command.addAll(options);
-        processes
-                .add(name, command, variables)
-                .readyWhenWritten(run.resolve("gateway.ready"), "")
-                .start();
+        return processes.add(name, command, variables).readyWhenWritten(run.resolve("gateway.ready"), readyText);
+    }
+
+    private static Endpoint endpoint(Processes processes, String name, List<Integer> ports) throws IOException {
         return new Endpoint(ports.get(0), pid(processes, name, Script.GATEWAY))
                 .with("amqp-port", ports.get(2).toString())
                 .with("metrics-url", "http://" + HOST + ":" + ports.get(1) + "/metrics");

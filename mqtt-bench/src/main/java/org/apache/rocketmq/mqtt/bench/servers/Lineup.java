@@ -47,11 +47,17 @@ final class Lineup {
     private void addWithEachBroker(Server server, Options options) throws IOException, UsageException {
         Path current = options.folder("distribution");
         Path folder = server == Server.BASELINE ? options.folder("baseline") : current;
-        int gateways = options.number("gateways");
+        boolean areEqual = !options.hasDefaultValue("nodes");
+        if (areEqual && !options.hasDefaultValue("gateways")) {
+            throw new UsageException("--gateways: not with --nodes");
+        }
+        String count = areEqual ? "nodes" : "gateways";
+        int gateways = options.number(count);
         for (String broker : options.get("rocketmq").split(",", -1)) {
             if (broker.equals(Column.EMBEDDED)) {
                 if (gateways > 1) {
-                    throw new UsageException("--gateways: " + gateways + " (expected with the embedded broker: 1)");
+                    throw new UsageException(
+                            "--" + count + ": " + gateways + " (expected with the embedded broker: 1)");
                 }
                 Distribution gateway = distribution(folder);
                 add(
@@ -66,7 +72,7 @@ final class Lineup {
                         new Column(server, release.version()),
                         server == Server.ROCKETMQ
                                 ? release
-                                : distribution(folder).beside(release, gateways));
+                                : distribution(folder).beside(release, gateways, areEqual));
             }
         }
     }

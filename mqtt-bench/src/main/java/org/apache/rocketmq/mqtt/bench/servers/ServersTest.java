@@ -20,7 +20,7 @@ public record ServersTest(Map<String, Scenario> scenarios) implements Scenario {
     public void run(Options options, Report report) throws Exception {
         Plan plan = Plan.of(options);
         Results results = new Results(options.folder("results"));
-        results.useSetup(Stream.of("scale", "gateways", "gateway-env")
+        results.useSetup(Stream.of("scale", "gateways", "nodes", "gateway-env")
                 .filter(name -> !options.hasDefaultValue(name))
                 .map(name -> "--" + name + " " + options.get(name))
                 .collect(Collectors.joining(" ")));

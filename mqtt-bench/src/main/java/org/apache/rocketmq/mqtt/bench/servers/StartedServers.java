@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.bench.faults.FreePorts;
 import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
@@ -104,21 +103,14 @@ final class StartedServers implements FleetServers {
                     new Distribution(options.folder("distribution")).startMember(processes, Map.of()));
         }
         List<Integer> ports = FreePorts.find(4 * count);
-        if (areEqual) {
-            variables.put(
-                    "MQTT_CLUSTER_NODES",
-                    ports.subList(0, count).stream()
-                            .map(port -> HOST + ":" + port)
-                            .collect(Collectors.joining(",")));
-        }
         for (int i = 0; i < count; i++) {
             if (areEqual) {
-                variables.put("MQTT_SELF_ADDRESS", HOST + ":" + ports.get(i));
+                variables.putAll(Distribution.ofEqualNode(ports.subList(0, count), i));
             }
             if (count > 1) {
-                variables.putAll(Distribution.ofClusterNode("gateway-" + (i + 1), ports.get(count + i)));
+                variables.putAll(Distribution.ofClusterNode(Distribution.nameOfNode(i), ports.get(count + i)));
             }
-            add("gateway-" + (i + 1), ports.get(2 * count + i), ports.get(3 * count + i), variables);
+            add(Distribution.nameOfNode(i), ports.get(2 * count + i), ports.get(3 * count + i), variables);
         }
         if (!options.get("user").isEmpty()) {
             addUser();
