@@ -39,4 +39,5 @@ case " $* " in
 esac
 # JAVA_OPTS has several words.
 # shellcheck disable=SC2086
-exec "$JAVA" ${JAVA_OPTS:-} -cp "$CLASS_PATH" org.apache.rocketmq.mqtt.bench.Bench "$@"
+exec "$JAVA" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${JAVA_OPTS:-} \
+    -cp "$CLASS_PATH" org.apache.rocketmq.mqtt.bench.Bench "$@"

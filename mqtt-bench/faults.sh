@@ -61,6 +61,7 @@ if [ "$SCENARIO" = hosts ]; then
     # JAVA_OPTS has several words.
     # shellcheck disable=SC2086
     "$HERE/hosts/sandbox.sh" "$WORK" "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData \
+        --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
         -Duser.home="$WORK" ${JAVA_OPTS:-} -cp "$BUILT/classes:$BUILT/lib/*" org.apache.rocketmq.mqtt.bench.Bench \
         hosts --distribution "$DIST" --work "$WORK" "$@"
     exit
