@@ -7,7 +7,7 @@
   <parent>
     <groupId>org.apache.rocketmq.mqtt</groupId>
     <artifactId>mqtt-parent</artifactId>
-    <version>2.2.0-SNAPSHOT</version>
+    <version>2.2.0</version>
   </parent>
 
   <artifactId>mqtt-distribution</artifactId>

@@ -7,7 +7,7 @@
 
   <groupId>org.apache.rocketmq.mqtt</groupId>
   <artifactId>mqtt-style-compiler</artifactId>
-  <version>2.2.0-SNAPSHOT</version>
+  <version>2.2.0</version>
   <description>javac with Error Prone and NullAway, for the build. Not shipped.</description>
 
   <properties>
