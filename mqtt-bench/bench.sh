@@ -18,6 +18,8 @@ END
 esac
 
 HERE=$(CDPATH='' cd -P "$(dirname "$0")" && pwd -P) || exit 1
+# shellcheck source=SCRIPTDIR/../distribution/bin/java.sh
+. "$HERE/../distribution/bin/java.sh"
 JAVA=${JAVA_HOME:+$JAVA_HOME/bin/}java
 
 BUILT=$("$HERE/../build.sh" bench) || exit 1
@@ -37,7 +39,7 @@ esac
 case " $* " in
     *[\ =]quic\ *) export SSL_CERT_FILE=/dev/null ;;
 esac
-# JAVA_OPTS has several words.
+# The options are several words.
 # shellcheck disable=SC2086
-exec "$JAVA" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${JAVA_OPTS:-} \
+exec "$JAVA" $ACCESS_OPTIONS ${JAVA_OPTS:-} \
     -cp "$CLASS_PATH" org.apache.rocketmq.mqtt.bench.Bench "$@"

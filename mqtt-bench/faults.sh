@@ -58,11 +58,12 @@ if [ "$SCENARIO" = hosts ]; then
     esac
     BUILT=$("$ROOT/build.sh" bench) || exit 1
     make_work mqtt-hosts "the history of each fault, and the logs of each host"
-    # JAVA_OPTS has several words.
+    # shellcheck source=SCRIPTDIR/../distribution/bin/java.sh
+    . "$HERE/../distribution/bin/java.sh"
+    # The options are several words.
     # shellcheck disable=SC2086
     "$HERE/hosts/sandbox.sh" "$WORK" "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData \
-        --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
-        -Duser.home="$WORK" ${JAVA_OPTS:-} -cp "$BUILT/classes:$BUILT/lib/*" org.apache.rocketmq.mqtt.bench.Bench \
+        $ACCESS_OPTIONS -Duser.home="$WORK" ${JAVA_OPTS:-} -cp "$BUILT/classes:$BUILT/lib/*" org.apache.rocketmq.mqtt.bench.Bench \
         hosts --distribution "$DIST" --work "$WORK" "$@"
     exit
 fi

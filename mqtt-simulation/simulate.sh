@@ -5,6 +5,8 @@
 
 HERE=$(CDPATH='' cd -P "$(dirname "$0")" && pwd -P) || exit 3
 BUILT=$("$HERE/../build.sh" simulation) || exit 3
+# shellcheck source=SCRIPTDIR/../distribution/bin/java.sh
+. "$HERE/../distribution/bin/java.sh"
 # A run has no hot spot, so with its usual inlining the compiler takes half of the time for minutes.
 COMPILER='-XX:FreqInlineSize=60 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 -XX:LoopUnrollLimit=0
     -XX:Tier0ProfilingStartPercentage=2000'
@@ -15,5 +17,5 @@ if grep -qsv '\[never]' /sys/kernel/mm/transparent_hugepage/enabled; then
 fi
 # The variables have several words.
 # shellcheck disable=SC2086
-exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" -ea $COMPILER $MEMORY -XX:-OmitStackTraceInFastThrow ${JAVA_OPTS:-} \
+exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" -ea $ACCESS_OPTIONS $COMPILER $MEMORY -XX:-OmitStackTraceInFastThrow ${JAVA_OPTS:-} \
     -cp "$BUILT/classes:$BUILT/lib/*" org.apache.rocketmq.mqtt.simulation.run.Simulate "$@"

@@ -16,11 +16,6 @@ lib_of() {
     if [ "$1" = embedded ]; then printf '%s\n' "$INSTALL/lib-embedded"; else printf '%s\n' "$INSTALL/lib"; fi
 }
 
-# The JVM option with which a process uses an archive.
-archive_option() {
-    printf '%s\n' "-XX:AOTCache=$1"
-}
-
 # Options of the user for class data sharing or an AOT cache replace the archives.
 uses_archives() {
     [ "${MAIN:-}" != front ] || return 1 # it starts rarely, and a trial run needs more memory than it does
@@ -70,7 +65,7 @@ run_trial() { begin_trial "$@" && await_trial $!; }
 
 # is_usable ROLE FILE: whether Java accepts an archive. It does not if the file is damaged, or if the jars were moved or copied.
 is_usable() {
-    [ -s "$2" ] && run_trial "$1" -XX:AOTMode=on "$(archive_option "$2")" -XX:+VerifySharedSpaces -version
+    [ -s "$2" ] && run_trial "$1" -XX:AOTMode=on -XX:AOTCache="$2" -XX:+VerifySharedSpaces -version
 }
 
 # begin_recording ROLE CLASS ARGUMENT...: starts a trial. When it ends, its JVM writes the loaded classes to a file

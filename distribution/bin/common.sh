@@ -54,23 +54,8 @@ use_utf8
 
 # ---- Java -----------------------------------------------------------------------------------------------------------
 
-find_java() {
-    if [ -n "${JAVA_HOME:-}" ]; then
-        JAVA=$JAVA_HOME/bin/java
-        [ -x "$JAVA" ] || die "JAVA_HOME: $JAVA_HOME has no bin/java (expected: a JDK or JRE, 25 or later)"
-    else
-        JAVA=$(command -v java) || die "no java in PATH and no JAVA_HOME (expected: Java 25 or later)"
-    fi
-    # The file "release" is faster than another process, but not every Java has it.
-    release=$(readlink -f "$JAVA" 2>/dev/null)
-    JAVA_TEXT=$(grep -e '^JAVA_' -e '^IMPLEMENTOR' "${release%/bin/java}/release" 2>/dev/null) || JAVA_TEXT=$("$JAVA" -version 2>&1)
-    version=$(printf '%s\n' "$JAVA_TEXT" | sed -n -e 's/^JAVA_VERSION="\(.*\)"/\1/p' -e 's/.* version "\([^"]*\)".*/\1/p' | sed -n 1p)
-    major=${version%%[!0-9]*}
-    [ "${major:-0}" -ge 25 ] || die "$JAVA is Java ${version:-of an unknown version} (expected: 25 or later)"
-}
-
-# Netty and RocksDB load native code, and RocketMQ uses sun.misc.Unsafe. Java would warn of both.
-ACCESS_OPTIONS='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
+# shellcheck source=SCRIPTDIR/java.sh
+. "$INSTALL/bin/java.sh"
 
 # The JVM options of the user for a role, with those that Java itself reads from the environment.
 user_options() {
@@ -241,7 +226,7 @@ launch() {
     set -- $options -cp "$classpath" "$@"
     archive=$(archive_of "$role")
     if [ -f "$archive" ] && [ -z "$SECOND_TRY" ] && uses_archives; then
-        set -- "$(archive_option "$archive")" -XX:+VerifySharedSpaces "$@" # a damaged archive could end the process
+        set -- -XX:AOTCache="$archive" -XX:+VerifySharedSpaces "$@" # a damaged archive could end the process
         ARCHIVED="$ARCHIVED $role"
     fi
     set -- -Dmqtt.role="$role" -Dmqtt.home="$HOME_DIR" -Dmqtt.logs="$LOGS" -Dmqtt.stop.seconds="${MQTT_STOP_TIMEOUT:-60}" "$@"

@@ -50,7 +50,7 @@ record Installation(Path folder, Path home) {
         for (String name : List.of("bin", "lib", "conf")) {
             Files.createDirectory(home.resolve(name));
         }
-        for (String script : List.of("mqtt.sh", "meta.sh", "front.sh", "common.sh", "classes.sh")) {
+        for (String script : List.of("mqtt.sh", "meta.sh", "front.sh", "common.sh", "java.sh", "classes.sh")) {
             Files.copy(Path.of("bin", script), home.resolve("bin").resolve(script));
         }
         Files.copy(Path.of("../conf/logback.xml"), home.resolve("conf/logback.xml"));

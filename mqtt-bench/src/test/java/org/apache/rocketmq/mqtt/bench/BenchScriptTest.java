@@ -19,6 +19,7 @@ final class BenchScriptTest {
     @CsvSource({"quic, /dev/null", "tls, system.pem"})
     void clientsOfQuicDoNotReadTheCertificatesOfTheSystem(String transport, String expected) throws Exception {
         Path bench = script("mqtt-bench/bench.sh", Files.readString(Path.of("bench.sh")));
+        script("distribution/bin/java.sh", Files.readString(Path.of("../distribution/bin/java.sh")));
         script("build.sh", "#!/bin/sh\n");
         script("bin/java", "#!/bin/sh\necho \"$SSL_CERT_FILE\"\n");
         ProcessBuilder command = new ProcessBuilder(bench.toString(), "connect", "--over", transport);

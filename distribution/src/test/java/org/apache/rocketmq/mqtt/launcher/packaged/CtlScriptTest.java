@@ -35,6 +35,20 @@ final class CtlScriptTest {
     }
 
     @Test
+    void namesAJavaThatIsTooOld(@TempDir Path folder) throws IOException {
+        Path java = Files.createDirectory(folder.resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\necho 'openjdk version \"17.0.15\"' >&2\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        ProcessBuilder status = new ProcessBuilder(SCRIPT, "status");
+        status.environment().put("JAVA_HOME", folder.toString());
+
+        Outcome outcome = Outcome.of(status);
+
+        assertThat(outcome.exitCode()).isOne();
+        assertThat(outcome.output()).contains("mqttctl: " + java + " is Java 17.0.15 (expected: 25 or later");
+    }
+
+    @Test
     void versionIsAlsoACommand() throws IOException {
         assertThat(Outcome.of(SCRIPT, "version").output()).contains("rocketmq-mqtt ");
     }
