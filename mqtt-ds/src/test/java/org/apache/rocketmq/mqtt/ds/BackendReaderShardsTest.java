@@ -32,9 +32,7 @@ final class BackendReaderShardsTest {
 
     @BeforeEach
     void startService() throws MQClientException {
-        service.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
-        service.setSendMsgTimeout(30_000);
-        service.start();
+        SdkClients.start(service, SharedRocketMq.get().namesrvAddr());
     }
 
     @AfterEach

@@ -183,9 +183,7 @@ final class BucketsTest {
 
     private static DefaultMQProducer startService() throws Exception {
         DefaultMQProducer service = new DefaultMQProducer("backend-service-" + UUID.randomUUID());
-        service.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
-        service.setSendMsgTimeout(30_000);
-        service.start();
+        SdkClients.start(service, SharedRocketMq.get().namesrvAddr());
         return service;
     }
 

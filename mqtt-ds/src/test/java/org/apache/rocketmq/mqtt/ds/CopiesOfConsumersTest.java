@@ -157,9 +157,7 @@ final class CopiesOfConsumersTest {
                 Tracer.NONE,
                 meters));
         server.start(Duration.ofSeconds(60));
-        producer.setNamesrvAddr(broker.namesrvAddr());
-        producer.setSendMsgTimeout(30_000);
-        producer.start();
+        SdkClients.start(producer, broker.namesrvAddr());
         consumer.setNamesrvAddr(broker.namesrvAddr());
         consumer.start();
         AutoCloseable end = () -> {

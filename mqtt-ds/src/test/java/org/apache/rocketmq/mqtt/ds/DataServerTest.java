@@ -72,9 +72,7 @@ final class DataServerTest {
         server = new DataServer(settings, METADATA_VIEW, SCHEDULER, new PauseDetector(), Tracer.NONE, METERS);
         server.start(Duration.ofSeconds(20));
         service = new DefaultMQProducer("backend-service-" + UUID.randomUUID());
-        service.setNamesrvAddr(nameServer);
-        service.setSendMsgTimeout(30_000);
-        service.start();
+        SdkClients.start(service, nameServer);
     }
 
     @AfterAll

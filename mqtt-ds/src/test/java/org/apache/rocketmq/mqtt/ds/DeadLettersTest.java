@@ -39,7 +39,7 @@ final class DeadLettersTest {
     private static final EmbeddedRocketMq ROCKETMQ = SharedRocketMq.get();
     private static final TestGateways GATEWAYS = new TestGateways();
     private static final Gateway GATEWAY = GATEWAYS.start("gateway");
-    private static final DefaultMQAdminExt ADMIN = new DefaultMQAdminExt();
+    private static final DefaultMQAdminExt ADMIN = SdkClients.admin();
     private static final DefaultMQProducer SERVICE = new DefaultMQProducer("service-of-dead-letters");
 
     private final String topic = "t" + UUID.randomUUID().toString().replace("-", "");
@@ -47,12 +47,8 @@ final class DeadLettersTest {
 
     @BeforeAll
     static void connect() throws Exception {
-        ADMIN.setNamesrvAddr(ROCKETMQ.namesrvAddr());
-        ADMIN.setInstanceName("dead-letters");
-        ADMIN.start();
-        SERVICE.setNamesrvAddr(ROCKETMQ.namesrvAddr());
-        SERVICE.setSendMsgTimeout(30_000);
-        SERVICE.start();
+        SdkClients.start(ADMIN, ROCKETMQ.namesrvAddr());
+        SdkClients.start(SERVICE, ROCKETMQ.namesrvAddr());
     }
 
     @AfterAll

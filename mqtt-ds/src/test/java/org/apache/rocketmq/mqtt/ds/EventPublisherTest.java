@@ -50,7 +50,7 @@ final class EventPublisherTest {
     private static final TestGateways GATEWAYS = new TestGateways();
     private static final Gateway ONE = GATEWAYS.start("one");
     private static final Gateway OTHER = GATEWAYS.start("other");
-    private static final DefaultMQAdminExt ADMIN = new DefaultMQAdminExt();
+    private static final DefaultMQAdminExt ADMIN = SdkClients.admin();
     private static final EventPublisher.Settings QUIET = new EventPublisher.Settings("", false, Optional.empty());
 
     private final String topic = "EVENTS_" + UUID.randomUUID();
@@ -58,9 +58,7 @@ final class EventPublisherTest {
 
     @BeforeAll
     static void connect() throws MQClientException {
-        ADMIN.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
-        ADMIN.setInstanceName("events");
-        ADMIN.start();
+        SdkClients.start(ADMIN, SharedRocketMq.get().namesrvAddr());
     }
 
     @AfterAll

@@ -50,9 +50,7 @@ final class FirstLevelsTest {
     @BeforeEach
     void start() throws Exception {
         server.start(Duration.ofSeconds(20));
-        service.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
-        service.setSendMsgTimeout(30_000);
-        service.start();
+        SdkClients.start(service, SharedRocketMq.get().namesrvAddr());
     }
 
     @AfterEach

@@ -40,6 +40,7 @@ import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageFinder;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageHistory;
 import org.apache.rocketmq.mqtt.ds.inspect.QueueInspector;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -65,9 +66,7 @@ final class MessageHistoryTest {
         gateways = new TestGateways();
         gateway = gateways.start("one");
         service = new DefaultMQProducer("backend-service-" + UUID.randomUUID());
-        service.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
-        service.setSendMsgTimeout(30_000);
-        service.start();
+        SdkClients.start(service, SharedRocketMq.get().namesrvAddr());
     }
 
     @AfterAll

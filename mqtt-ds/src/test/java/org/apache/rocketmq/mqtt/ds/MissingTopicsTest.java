@@ -49,9 +49,7 @@ final class MissingTopicsTest {
         server = server(settings.withoutTopicCreation().build());
         server.start(Duration.ofSeconds(20));
         service = new DefaultMQProducer("backend-service-" + UUID.randomUUID());
-        service.setNamesrvAddr(nameServer);
-        service.setSendMsgTimeout(30_000);
-        service.start();
+        SdkClients.start(service, nameServer);
     }
 
     @AfterAll

@@ -564,9 +564,7 @@ final class NamespacesOfTenantsTest {
     private DefaultMQProducer service(Tenant tenant) throws Exception {
         DefaultMQProducer producer = new DefaultMQProducer(unique());
         producer.setNamespace(tenant.name());
-        producer.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
-        producer.setSendMsgTimeout(30_000);
-        producer.start();
+        SdkClients.start(producer, SharedRocketMq.get().namesrvAddr());
         ends.add(() -> SdkClients.inBackground(producer::shutdown));
         return producer;
     }

@@ -43,15 +43,13 @@ final class RefusedMessagesTest {
     private static final TestGateways GATEWAYS =
             new TestGateways(settings -> settings.refreshInterval(Duration.ofSeconds(1)));
     private static final Gateway GATEWAY = GATEWAYS.start("gateway");
-    private static final DefaultMQAdminExt ADMIN = new DefaultMQAdminExt();
+    private static final DefaultMQAdminExt ADMIN = SdkClients.admin();
 
     private final String topic = "t" + UUID.randomUUID().toString().replace("-", "");
 
     @BeforeAll
     static void connect() throws Exception {
-        ADMIN.setNamesrvAddr(ROCKETMQ.namesrvAddr());
-        ADMIN.setInstanceName("refused-messages");
-        ADMIN.start();
+        SdkClients.start(ADMIN, ROCKETMQ.namesrvAddr());
     }
 
     @AfterAll
@@ -233,9 +231,7 @@ final class RefusedMessagesTest {
 
     private DefaultMQProducer service() throws Exception {
         DefaultMQProducer service = new DefaultMQProducer("service-" + topic);
-        service.setNamesrvAddr(ROCKETMQ.namesrvAddr());
-        service.setSendMsgTimeout(30_000);
-        service.start();
+        SdkClients.start(service, ROCKETMQ.namesrvAddr());
         return service;
     }
 

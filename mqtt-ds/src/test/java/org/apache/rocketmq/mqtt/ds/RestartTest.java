@@ -364,10 +364,8 @@ final class RestartTest {
     }
 
     private static void deleteAtBroker(QueueName queue) throws Exception {
-        DefaultMQAdminExt admin = new DefaultMQAdminExt();
-        admin.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
-        admin.setInstanceName("restart");
-        admin.start();
+        DefaultMQAdminExt admin = SdkClients.admin();
+        SdkClients.start(admin, SharedRocketMq.get().namesrvAddr());
         admin.deleteTopicInBroker(Set.of(SharedRocketMq.get().brokerAddr()), queue.value());
         SdkClients.inBackground(admin::shutdown);
     }
@@ -564,9 +562,7 @@ final class RestartTest {
 
     private DefaultMQProducer service(String nameServer) throws Exception {
         DefaultMQProducer service = new DefaultMQProducer("backend-service-" + UUID.randomUUID());
-        service.setNamesrvAddr(nameServer);
-        service.setSendMsgTimeout(30_000);
-        service.start();
+        SdkClients.start(service, nameServer);
         AutoCloseable end = () -> SdkClients.inBackground(service::shutdown);
         open.add(end);
         return service;

@@ -35,9 +35,7 @@ final class ServiceRequestTest {
 
     @BeforeAll
     static void connect() throws Exception {
-        SERVICE.setNamesrvAddr(ROCKETMQ.namesrvAddr());
-        SERVICE.setSendMsgTimeout(30_000);
-        SERVICE.start();
+        SdkClients.start(SERVICE, ROCKETMQ.namesrvAddr());
     }
 
     @AfterAll

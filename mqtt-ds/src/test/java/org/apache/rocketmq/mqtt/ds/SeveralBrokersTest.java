@@ -39,6 +39,7 @@ import org.apache.rocketmq.mqtt.ds.replay.ReplaySettings;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -214,10 +215,8 @@ final class SeveralBrokersTest {
     }
 
     private static void makeReadOnly(EmbeddedProcess broker) throws Exception {
-        DefaultMQAdminExt admin = new DefaultMQAdminExt();
-        admin.setNamesrvAddr(broker.namesrvAddr());
-        admin.setInstanceName("drain");
-        admin.start();
+        DefaultMQAdminExt admin = SdkClients.admin();
+        SdkClients.start(admin, broker.namesrvAddr());
         try {
             Properties properties = new Properties();
             properties.setProperty("brokerPermission", "4");

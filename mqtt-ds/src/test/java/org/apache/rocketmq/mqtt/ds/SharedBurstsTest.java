@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 /** Publishers that get messages in one turn of an event loop, beside a real broker. */
 final class SharedBurstsTest {
 
-    private static final DefaultMQAdminExt ADMIN = new DefaultMQAdminExt();
+    private static final DefaultMQAdminExt ADMIN = SdkClients.admin();
 
     private final TestGateways gateways = new TestGateways(); // new ones, which do not remember a quota
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -47,9 +47,7 @@ final class SharedBurstsTest {
 
     @BeforeAll
     static void connect() throws Exception {
-        ADMIN.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
-        ADMIN.setInstanceName("shared-bursts");
-        ADMIN.start();
+        SdkClients.start(ADMIN, SharedRocketMq.get().namesrvAddr());
     }
 
     @BeforeEach

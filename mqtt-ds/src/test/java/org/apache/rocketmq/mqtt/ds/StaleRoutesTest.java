@@ -187,8 +187,7 @@ final class StaleRoutesTest {
             return CompletableFuture.completedStage(true);
         };
         DefaultMQProducer service = new DefaultMQProducer(first);
-        service.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
-        service.start();
+        SdkClients.start(service, SharedRocketMq.get().namesrvAddr());
         try {
             Message command = new Message(first, "open".getBytes(StandardCharsets.UTF_8));
             command.putUserProperty(MessageProperties.TOPIC, first + "/p2p/" + first);

@@ -15,10 +15,8 @@ final class Transactions implements TransactionListener {
 
     static void commit(String nameServer, Message message) throws MQClientException {
         TransactionMQProducer producer = new TransactionMQProducer("transactions-" + UUID.randomUUID());
-        producer.setNamesrvAddr(nameServer);
-        producer.setSendMsgTimeout(30_000);
         producer.setTransactionListener(new Transactions());
-        producer.start();
+        SdkClients.start(producer, nameServer);
         try {
             producer.sendMessageInTransaction(message, null);
         } finally {

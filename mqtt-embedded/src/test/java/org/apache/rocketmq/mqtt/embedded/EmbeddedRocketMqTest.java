@@ -85,10 +85,8 @@ final class EmbeddedRocketMqTest {
     void isIdleAfterATransactionalMessage() throws Exception {
         EmbeddedRocketMq rocketMq = SharedRocketMq.get();
         TransactionMQProducer producer = new TransactionMQProducer("TransactionTest");
-        producer.setNamesrvAddr(rocketMq.namesrvAddr());
-        producer.setSendMsgTimeout(30_000);
         producer.setTransactionListener(new Committing());
-        producer.start();
+        SdkClients.start(producer, rocketMq.namesrvAddr());
         try {
             assertThat(producer.sendMessageInTransaction(new Message("Transaction", "hello".getBytes(UTF_8)), null)
                             .getLocalTransactionState())

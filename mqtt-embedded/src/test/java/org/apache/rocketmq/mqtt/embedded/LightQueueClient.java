@@ -27,9 +27,7 @@ final class LightQueueClient implements AutoCloseable {
     LightQueueClient(EmbeddedRocketMq rocketMq, String parentTopic) throws Exception {
         this.brokerName = rocketMq.brokerName();
         this.parentTopic = parentTopic;
-        producer.setNamesrvAddr(rocketMq.namesrvAddr());
-        producer.setSendMsgTimeout(30_000);
-        producer.start();
+        SdkClients.start(producer, rocketMq.namesrvAddr());
         consumer.setNamesrvAddr(rocketMq.namesrvAddr());
         consumer.setBrokerSuspendMaxTimeMillis(HELD_MILLIS);
         consumer.setConsumerTimeoutMillisWhenSuspend(HELD_MILLIS + 10_000L);

@@ -83,9 +83,8 @@ final class ClusterCheckTest {
     }
 
     private static String topics() throws Exception {
-        DefaultMQAdminExt admin = new DefaultMQAdminExt(SecuredRocketMq.administrator());
-        admin.setNamesrvAddr(secured.namesrvAddr());
-        admin.start();
+        DefaultMQAdminExt admin = SdkClients.admin(SecuredRocketMq.administrator());
+        SdkClients.start(admin, secured.namesrvAddr());
         try {
             return admin.fetchAllTopicList().getTopicList().toString();
         } finally {

@@ -103,9 +103,7 @@ final class AmqpMessagesTest extends AmqpFixture {
         message.putUserProperty("mqttExpirySeconds", "600");
         message.putUserProperty("mqttUserProperties", "[[\"unit\",\"K\"]]");
         DefaultMQProducer producer = new DefaultMQProducer(first);
-        producer.setNamesrvAddr(gateway.nameServer());
-        producer.setSendMsgTimeout(PATIENCE_SECONDS * 1_000);
-        producer.start();
+        SdkClients.start(producer, gateway.nameServer());
         try {
             producer.send(message);
         } finally {

@@ -93,9 +93,7 @@ final class BackendServiceTest {
         device.subscribe(first, 1);
         device.subscribe(first + "/r/+", 1);
         DefaultMQProducer service = new DefaultMQProducer("service-" + UUID.randomUUID(), RocketMqUnderTest.service());
-        service.setNamesrvAddr(gateway.nameServer());
-        service.setSendMsgTimeout(30_000);
-        service.start();
+        SdkClients.start(service, gateway.nameServer());
         try {
             service.send(new Message(first, bytes("plain")));
             Message named = new Message(first, bytes("named"));
@@ -129,9 +127,7 @@ final class BackendServiceTest {
         device.subscribe(first + "/named", 1);
         device.subscribe(first + "/matching", 1);
         DefaultMQProducer service = new DefaultMQProducer("service-" + UUID.randomUUID(), RocketMqUnderTest.service());
-        service.setNamesrvAddr(gateway.nameServer());
-        service.setSendMsgTimeout(30_000);
-        service.start();
+        SdkClients.start(service, gateway.nameServer());
         try {
             for (String topic : List.of("/matching", "/other")) {
                 Message message = new Message(first, bytes("once"));
@@ -162,9 +158,7 @@ final class BackendServiceTest {
         device.setCallback(new Collecting(received));
         device.publish(first + "/created", bytes(""), 1, false);
         DefaultMQProducer service = new DefaultMQProducer("service-" + UUID.randomUUID(), RocketMqUnderTest.service());
-        service.setNamesrvAddr(gateway.nameServer());
-        service.setSendMsgTimeout(30_000);
-        service.start();
+        SdkClients.start(service, gateway.nameServer());
         List<String> all = new ArrayList<>();
         try {
             for (int i = 0; i < 50; i++) {

@@ -51,10 +51,8 @@ final class ClientIdInRocketMqTest {
     static void start() throws MQClientException {
         gateway = GatewayUnderTest.beside(
                 RocketMqUnderTest.nameServer(), Map.of("MQTT_QUEUE_BY", "publisher", "MQTT_CLIENT_ID_AS_KEY", "true"));
-        admin = new DefaultMQAdminExt(60_000);
-        admin.setNamesrvAddr(gateway.nameServer());
-        admin.setInstanceName(GatewayUnderTest.fresh());
-        admin.start();
+        admin = SdkClients.admin();
+        SdkClients.start(admin, gateway.nameServer());
     }
 
     @AfterAll

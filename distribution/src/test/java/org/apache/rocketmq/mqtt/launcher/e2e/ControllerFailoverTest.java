@@ -43,7 +43,7 @@ final class ControllerFailoverTest {
     private static final int PATIENCE_SECONDS = 60;
 
     private final String controller = FreePorts.address();
-    private final DefaultMQAdminExt admin = new DefaultMQAdminExt();
+    private final DefaultMQAdminExt admin = SdkClients.admin();
 
     @AfterEach
     void stopAdmin() {
@@ -54,8 +54,7 @@ final class ControllerFailoverTest {
     void deliversEachAcknowledgedMessageInOrder(@TempDir Path folder) throws Exception {
         try (RocketMqProcess master = RocketMqProcess.withController(LIBRARIES, folder, controller)) {
             master.start();
-            admin.setNamesrvAddr(master.nameServer());
-            admin.start();
+            SdkClients.start(admin, master.nameServer());
             try (RocketMqProcess slave = master.electableSlave(controller)) {
                 slave.start();
                 try (GatewayUnderTest gateway = GatewayUnderTest.beside(master.nameServer())) {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -66,9 +67,7 @@ abstract class DeviceFixture {
                                 "MQTT_MAX_REPLAYS", Integer.toString(MAX_REPLAYS),
                                 "MQTT_MAX_DELAYED_MESSAGES_PER_CLIENT", Integer.toString(MAX_DELAYED_OF_CLIENT)));
                 service = new DefaultMQProducer(GatewayUnderTest.fresh(), RocketMqUnderTest.service());
-                service.setNamesrvAddr(gateway.nameServer());
-                service.setInstanceName(GatewayUnderTest.fresh());
-                service.start();
+                SdkClients.start(service, gateway.nameServer());
                 return () -> {
                     service.shutdown();
                     gateway.close();

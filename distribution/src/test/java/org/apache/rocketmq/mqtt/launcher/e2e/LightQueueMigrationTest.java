@@ -76,10 +76,8 @@ final class LightQueueMigrationTest {
      * reports of a consumer can reach the broker in any order.
      */
     private static void makeGroupWithBacklog(String nameServer, long position, int messages) throws Exception {
-        DefaultMQAdminExt admin = new DefaultMQAdminExt();
-        admin.setNamesrvAddr(nameServer);
-        admin.setInstanceName("migration-" + nameServer);
-        admin.start();
+        DefaultMQAdminExt admin = SdkClients.admin();
+        SdkClients.start(admin, nameServer);
         BrokerData broker = admin.examineBrokerClusterInfo()
                 .getBrokerAddrTable()
                 .values()
@@ -99,9 +97,7 @@ final class LightQueueMigrationTest {
 
     private static void send(String nameServer, int messages) throws Exception {
         DefaultMQProducer producer = new DefaultMQProducer("shop");
-        producer.setNamesrvAddr(nameServer);
-        producer.setSendMsgTimeout(30_000);
-        producer.start();
+        SdkClients.start(producer, nameServer);
         for (String number : numbers(0, messages)) {
             producer.send(new Message(TOPIC, number.getBytes(StandardCharsets.UTF_8)));
         }

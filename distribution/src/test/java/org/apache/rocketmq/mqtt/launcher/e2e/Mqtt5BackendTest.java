@@ -211,9 +211,7 @@ final class Mqtt5BackendTest {
 
     private static DefaultMQProducer producer(GatewayUnderTest gateway) throws Exception {
         DefaultMQProducer producer = new DefaultMQProducer("service-" + UUID.randomUUID(), RocketMqUnderTest.service());
-        producer.setNamesrvAddr(gateway.nameServer());
-        producer.setSendMsgTimeout(30_000);
-        producer.start();
+        SdkClients.start(producer, gateway.nameServer());
         return producer;
     }
 

@@ -33,8 +33,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(GatewayExtension.class)
 final class OriginalMessagesTest {
 
-    private static final int MILLIS = 20_000;
-
     @Test
     void deliversOnlyOriginalMessages(GatewayUnderTest gateway) throws Exception {
         String first = GatewayUnderTest.fresh();
@@ -124,10 +122,8 @@ final class OriginalMessagesTest {
     }
 
     private static DefaultMQAdminExt admin(GatewayUnderTest gateway) throws Exception {
-        DefaultMQAdminExt admin = new DefaultMQAdminExt(RocketMqUnderTest.service(), MILLIS);
-        admin.setNamesrvAddr(gateway.nameServer());
-        admin.setInstanceName("admin-" + UUID.randomUUID());
-        admin.start();
+        DefaultMQAdminExt admin = SdkClients.admin(RocketMqUnderTest.service());
+        SdkClients.start(admin, gateway.nameServer());
         return admin;
     }
 
@@ -153,8 +149,6 @@ final class OriginalMessagesTest {
     private static TransactionMQProducer producer(GatewayUnderTest gateway) throws Exception {
         TransactionMQProducer producer =
                 new TransactionMQProducer("service-" + UUID.randomUUID(), RocketMqUnderTest.service());
-        producer.setNamesrvAddr(gateway.nameServer());
-        producer.setSendMsgTimeout(MILLIS);
         producer.setTransactionListener(new TransactionListener() {
             @Override
             public LocalTransactionState executeLocalTransaction(Message message, Object end) {
@@ -169,7 +163,7 @@ final class OriginalMessagesTest {
                         : LocalTransactionState.ROLLBACK_MESSAGE;
             }
         });
-        producer.start();
+        SdkClients.start(producer, gateway.nameServer());
         return producer;
     }
 }

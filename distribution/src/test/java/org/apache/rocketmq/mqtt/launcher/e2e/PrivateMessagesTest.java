@@ -82,9 +82,7 @@ final class PrivateMessagesTest {
     /** An ordinary message follows in the same queue, so that subscribers get it last. */
     private void publishAsService(GatewayUnderTest gateway, String topic) throws Exception {
         DefaultMQProducer service = new DefaultMQProducer("service-" + first, RocketMqUnderTest.service());
-        service.setNamesrvAddr(gateway.nameServer());
-        service.setSendMsgTimeout(30_000);
-        service.start();
+        SdkClients.start(service, gateway.nameServer());
         try {
             Message addressed = new Message(first, "service".getBytes(UTF_8));
             addressed.putUserProperty("originMqttTopic", topic);

@@ -126,10 +126,8 @@ final class ReplayTest extends DeviceFixture {
     @ParameterizedTest
     @ValueSource(ints = {2, 100})
     void readsATopicThatIsCreatedAgainFromItsStart(int old) throws Exception {
-        DefaultMQAdminExt admin = new DefaultMQAdminExt(RocketMqUnderTest.service(), 60_000);
-        admin.setNamesrvAddr(gateway.nameServer());
-        admin.setInstanceName(GatewayUnderTest.fresh());
-        admin.start();
+        DefaultMQAdminExt admin = SdkClients.admin(RocketMqUnderTest.service());
+        SdkClients.start(admin, gateway.nameServer());
         try (Device publisher = new Device(gateway);
                 Device reader = new Device(gateway)) {
             publisher.publishNumbers(number -> topicOf(0), 0, old).join();

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +18,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendStatus;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.topic.TopicValidator;
 import org.apache.rocketmq.mqtt.common.process.ChildProcess;
 import org.apache.rocketmq.mqtt.common.process.Jvm;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
@@ -257,7 +262,7 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
     }
 
     private void awaitRegistration() {
-        DefaultMQAdminExt admin = new DefaultMQAdminExt();
+        DefaultMQAdminExt admin = SdkClients.admin();
         admin.setNamesrvAddr(nameServer());
         try {
             admin.start();
@@ -269,6 +274,26 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
             throw new IllegalStateException("cannot ask " + nameServer(), e);
         } finally {
             SdkClients.inBackground(admin::shutdown);
+        }
+    }
+
+    /**
+     * Waits until a slave confirms the messages of this sync master. A slave of RocketMQ 4.9 connects up to 5 s after its
+     * start, and asks for the log 5 s later. In between, the master holds each send for 3 s, which is the SDK's time-out.
+     */
+    void awaitReplication() {
+        DefaultMQProducer probe = new DefaultMQProducer("replication-probe");
+        try {
+            SdkClients.start(probe, nameServer());
+            await().atMost(PATIENCE_SECONDS, SECONDS)
+                    .pollInterval(Duration.ofMillis(250))
+                    .until(() -> probe.send(new Message(TopicValidator.RMQ_SYS_BENCHMARK_TOPIC, new byte[1]))
+                                    .getSendStatus()
+                            == SendStatus.SEND_OK);
+        } catch (MQClientException e) {
+            throw new IllegalStateException("cannot send to " + nameServer(), e);
+        } finally {
+            SdkClients.inBackground(probe::shutdown);
         }
     }
 

@@ -149,6 +149,7 @@ final class RocketMqUnderTest {
                 RocketMqProcess slave = master.slave();
                 started.add(slave);
                 slave.start();
+                master.awaitReplication();
                 return master;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

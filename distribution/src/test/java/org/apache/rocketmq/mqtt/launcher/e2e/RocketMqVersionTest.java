@@ -20,10 +20,8 @@ final class RocketMqVersionTest {
 
     @Test
     void brokerHasTheExpectedVersion() throws Exception {
-        DefaultMQAdminExt admin = new DefaultMQAdminExt(RocketMqUnderTest.service());
-        admin.setNamesrvAddr(RocketMqUnderTest.nameServer());
-        admin.setInstanceName("version");
-        admin.start();
+        DefaultMQAdminExt admin = SdkClients.admin(RocketMqUnderTest.service());
+        SdkClients.start(admin, RocketMqUnderTest.nameServer());
         try {
             ClusterInfo cluster = admin.examineBrokerClusterInfo();
             assertThat(cluster.getBrokerAddrTable()).hasSize(1);

@@ -190,10 +190,8 @@ final class ServiceExamplesTest {
             types.put(topic + "_fifo", "FIFO");
         }
         String broker = SharedRocketMq.get().brokerAddr();
-        DefaultMQAdminExt admin = new DefaultMQAdminExt(PATIENCE.toMillis());
-        admin.setNamesrvAddr(gateway.nameServer());
-        admin.setInstanceName(ofGrpc);
-        admin.start();
+        DefaultMQAdminExt admin = SdkClients.admin();
+        SdkClients.start(admin, gateway.nameServer());
         try {
             for (Map.Entry<String, String> each : types.entrySet()) {
                 int queues = each.getKey().equals(ofTenant) ? 1 : 2;

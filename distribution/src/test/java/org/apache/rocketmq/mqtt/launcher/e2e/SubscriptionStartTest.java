@@ -25,9 +25,7 @@ final class SubscriptionStartTest {
         String first = GatewayUnderTest.fresh();
         double commands = gateway.metric("mqtt_meta_commands_total{kind=\"Subscribe\"}");
         DefaultMQProducer service = new DefaultMQProducer("service-" + UUID.randomUUID(), RocketMqUnderTest.service());
-        service.setNamesrvAddr(gateway.nameServer());
-        service.setSendMsgTimeout(30_000);
-        service.start();
+        SdkClients.start(service, gateway.nameServer());
         try (PacketClient persistent = new PacketClient(gateway.address().getPort());
                 PacketClient clean = new PacketClient(gateway.address().getPort())) {
             persistent.resume("persistent-" + first, "u", "p");

@@ -131,8 +131,7 @@ final class Team {
     DefaultMQProducer producer() throws MQClientException {
         DefaultMQProducer producer =
                 new DefaultMQProducer(namespace(), GatewayUnderTest.fresh(), RocketMqUnderTest.service());
-        producer.setNamesrvAddr(gateway.nameServer());
-        producer.start();
+        SdkClients.start(producer, gateway.nameServer());
         clients.add(() -> SdkClients.inBackground(producer::shutdown));
         return producer;
     }
