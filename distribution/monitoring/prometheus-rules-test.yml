@@ -89,6 +89,7 @@ tests:
       - {series: 'mqtt_webhook_lag_ms{job="mqtt-gateway",instance="one"}', values: '0+60000x30'}
       - {series: 'mqtt_brokers_storing{job="mqtt-gateway",instance="one"}', values: '0x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="away"}', values: '1x30'}
+      - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="outdated_master"}', values: '1x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="slave_refuses"}', values: '1x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="disk_full"}', values: '1x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="too_few_replicas"}', values: '1x30'}
@@ -150,6 +151,7 @@ tests:
           - {labels: '{alertname="MqttWebhookBehind"}', value: 1}
           - {labels: '{alertname="MqttNoBrokerStores"}', value: 1}
           - {labels: '{alertname="MqttBrokerAway"}', value: 1}
+          - {labels: '{alertname="MqttBrokerHasOutdatedMaster"}', value: 1}
           - {labels: '{alertname="MqttSlaveRefusesReads"}', value: 1}
           - {labels: '{alertname="MqttBrokerDiskFull"}', value: 1}
           - {labels: '{alertname="MqttBrokerLacksReplicas"}', value: 1}

@@ -190,6 +190,15 @@ groups:
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Start them, or check the network.'
           help: docs/operation/operation.md#alerts
 
+      - alert: MqttBrokerHasOutdatedMaster
+        expr: mqtt_broker_problems{cause="outdated_master"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Masters report an old epoch, so gateways neither read them nor store there
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Restart these masters.'
+          help: docs/operation/operation.md#alerts
+
       - alert: MqttSlaveRefusesReads
         expr: mqtt_broker_problems{cause="slave_refuses"} > 0
         for: 1m

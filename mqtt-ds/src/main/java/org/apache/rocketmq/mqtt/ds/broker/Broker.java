@@ -79,6 +79,7 @@ public final class Broker {
     volatile @Nullable Long unansweredSendNanos; // when the latest send failed that the master may still store
     volatile BooleanSupplier hasLongLogs = () -> true; // whether all gateways can read offsets from 2^50 on
     volatile boolean rebuildsQueues; // as the last QueueRebuildCheck found
+    volatile @Nullable String outdatedMaster; // the address of a server that has shown an earlier epoch as the master
 
     final CopiedLog copied = new CopiedLog();
 
@@ -311,8 +312,15 @@ public final class Broker {
         return hasMaster()
                 && !isLeftOut()
                 && !rebuildsQueues
+                && !hasOutdatedMaster()
                 && denial == null
                 && !logState().isExhausted();
+    }
+
+    /** Whether the listed master is in an earlier epoch than its predecessor, so that its log cannot be read. */
+    boolean hasOutdatedMaster() {
+        String outdated = outdatedMaster;
+        return outdated != null && outdated.equals(address());
     }
 
     /** Like {@link #takesMessages}, but also false while only an upgrade keeps this gateway from storing there. */

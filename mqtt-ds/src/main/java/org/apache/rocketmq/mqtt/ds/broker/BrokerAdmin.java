@@ -63,7 +63,13 @@ public final class BrokerAdmin {
     }
 
     MasterCalls masterOf(Broker broker) {
+        String asked = broker.address();
         return new MasterCalls() {
+            @Override
+            public void foundOutdated() {
+                broker.outdatedMaster = asked;
+            }
+
             @Override
             public String name() {
                 return broker.name();

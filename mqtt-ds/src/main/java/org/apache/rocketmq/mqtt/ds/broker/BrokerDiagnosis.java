@@ -26,6 +26,8 @@ final class BrokerDiagnosis {
             problems.add(problem(broker, broker.isListed() ? Cause.NO_MASTER : Cause.AWAY, ""));
         } else if (broker.rebuildsQueues) {
             problems.add(problem(broker, Cause.SLOW, "it rebuilds its queues after a start"));
+        } else if (broker.hasOutdatedMaster()) {
+            problems.add(problem(broker, Cause.OUTDATED_MASTER, "expected: epoch " + broker.epoch() + " or later"));
         } else if (failure != null) {
             problems.add(problem(broker, failure.cause(), failure.detail()));
         } else if (broker.symptoms.unreplicated().isLong(nowNanos)) {

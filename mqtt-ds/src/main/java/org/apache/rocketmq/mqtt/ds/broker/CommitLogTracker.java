@@ -243,6 +243,7 @@ public final class CommitLogTracker {
         if (verdict == Verdict.OUTDATED) {
             return Outcome.OUTDATED;
         }
+        broker.outdatedMaster = null;
         if (verdict == Verdict.NEW_GENERATION) {
             onGeneration(broker);
         }
@@ -279,6 +280,7 @@ public final class CommitLogTracker {
         }
         broker.wasAway();
         broker.rebuildsQueues = false; // it may be down instead; sends wait for the next check all the same
+        broker.outdatedMaster = null;
         boolean wasCutOff = AsyncRemotingClient.isDisconnected(fault) && !AsyncRemotingClient.wasNotSent(fault);
         return wasCutOff ? Outcome.REFUSED : Outcome.UNANSWERED;
     }

@@ -229,6 +229,9 @@ public final class SendCalls {
         if (broker.mayRebuildQueues()) {
             return connections.hold(broker, "may rebuild its queues after a start");
         }
+        if (broker.hasOutdatedMaster()) {
+            return connections.hold(broker, "has a master in an earlier epoch");
+        }
         long sentNanos = connections.host.nanos();
         String master = broker.address();
         long generation = broker.logGeneration();

@@ -18,6 +18,9 @@ public record BrokerProblem(String broker, String address, Cause cause, String d
                 "Messages that only it has wait, and so do those that it may have stored."
                         + " Start it, or check the network. If it was removed for good: mqttctl brokers forget %s"),
         NO_MASTER("has no master", "Its slaves are read. Start the master, or check the controller"),
+        OUTDATED_MASTER(
+                "has a master that reports an old epoch",
+                "It is not read, and messages go to other brokers or are refused. If this lasts, restart that master"),
         SLAVE_REFUSES(
                 "has a slave that refuses to be read",
                 "Its messages wait for the master. Set slaveReadEnable=true on the slave"),

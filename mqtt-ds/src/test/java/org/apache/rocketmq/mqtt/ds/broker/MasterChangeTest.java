@@ -30,10 +30,12 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
 import org.apache.rocketmq.mqtt.ds.broker.log.MasterTerm;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.remoting.protocol.EpochEntry;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -211,6 +213,36 @@ final class MasterChangeTest {
 
         assertThat(broker(gateway).isSuspect()).isTrue();
         assertThat(broker(gateway).mark()).isEqualTo(MARK);
+    }
+
+    @Test
+    void storesNothingAtAMasterWithAnEarlierEpochUntilItHasRestarted() throws Exception {
+        firstMaster(CONTROLLER);
+        epochs(0, 7_000);
+        Cluster gateway = gateway();
+        Broker broker = broker(gateway);
+        epochs(0);
+        newMaster(CONTROLLER, RUNNING, END);
+        broker.wasAway();
+        await().until(() -> {
+            done(gateway.commitLogs().refreshMark(broker));
+            return !broker.takesMessages();
+        });
+
+        CompletionStage<Boolean> wasHeld = gateway.calls()
+                .sends()
+                .send(new QueueAddress(broker, "t", 0), new Content(Map.of(), Payload.EMPTY), 30_000)
+                .handle((response, fault) -> fault != null && BrokerCalls.wasNotSent(fault));
+
+        assertThat(done(wasHeld)).isTrue();
+        assertThat(broker.problems()).map(BrokerProblem::cause).containsExactly(BrokerProblem.Cause.OUTDATED_MASTER);
+
+        epochs(0, 7_000, END);
+        newMaster(CONTROLLER, JUST_STARTED, 0);
+        checked(gateway);
+
+        await().until(broker::takesMessages);
+        assertThat(broker.problems()).map(BrokerProblem::cause).doesNotContain(BrokerProblem.Cause.OUTDATED_MASTER);
     }
 
     @Test

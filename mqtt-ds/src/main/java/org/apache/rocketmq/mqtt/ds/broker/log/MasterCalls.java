@@ -21,6 +21,9 @@ public interface MasterCalls {
 
     boolean hadSlave();
 
+    /** The master has reported an earlier epoch than its predecessor had. */
+    void foundOutdated();
+
     /** Null if this gateway has not met the master of the mark. */
     @Nullable
     String addressOfKnownMaster();

@@ -82,7 +82,12 @@ public record MasterChange(
         }
         boolean usesDLedger = usesDLedger(settings);
         boolean ranAtMark = uptimeAtMark(runtimeInfo) > 0;
+        // A former master has not heard of the next election yet, and will soon drop what it stores now. Or the server
+        // was elected again after an epoch without a message. RocketMQ's EpochFileCache then refuses the new epoch, and
+        // the server shows the old one until its restart. We cannot tell the two apart, so neither is read or written
+        // (MasterChangeTest#storesNothingAtAMasterWithAnEarlierEpochUntilItHasRestarted).
         if (ranAtMark && term.epoch() > 0 && term.epoch() < before.epoch()) {
+            broker.foundOutdated();
             throw new GatewayException(
                     Category.RETRY, broker + " is in epoch " + term.epoch() + " (expected: " + before.epoch() + ")");
         }
