@@ -37,6 +37,8 @@ enum Excuse {
     READ_AGAIN,
     /** A gateway crashes or is cut off. */
     GATEWAY_AWAY,
+    /** The members of the groups and queues of a gateway that steps back can get messages of QoS 1 again. */
+    HOLDER_STEPPED_BACK,
     /** A gateway process is suspended. */
     GATEWAY_SUSPENDED,
     /** No majority of metadata members runs, or the gateway cannot reach it. */

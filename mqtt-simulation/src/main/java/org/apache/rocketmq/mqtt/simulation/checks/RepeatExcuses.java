@@ -186,6 +186,7 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                 !shared && limits.features().contains(Feature.FLEETS) && !faults.hitLease(ANY, sent, second.at);
         return Excuse.GATEWAY_AWAY
                 .when(!isReachable && faults.hitLease(gateway, sent, committed))
+                .or(() -> Excuse.HOLDER_STEPPED_BACK.when(shared && gaveUpLease(sent - WRITE, committed)))
                 .or(() -> Excuse.EARLIER_RELEASE.when(!limits.features().contains(Feature.SENT_AHEAD)
                         && connection != second.connection
                         && second.qos == 1))
@@ -195,6 +196,12 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                         Excuse.PATH_BROKEN.when((shared || !handedOver) && faults.hitPath(connection, sent, committed)))
                 .or(() -> Excuse.CLIENT_STALLED.when(
                         (shared || !connection.client.isMqtt5()) && isOverdue(first, second)));
+    }
+
+    /** A gateway that steps back takes a new lease, and its groups end without waiting for acknowledgements. */
+    private boolean gaveUpLease(long from, long to) {
+        return faults.during(ANY, from, to, Disturbance.Kind.STEPPED_BACK)
+                .anyMatch(fault -> causes.history().hasJoined(fault.gateway(), from, to));
     }
 
     /** The metadata lists no gateway without a lease, so one that starts later cannot reach it. A start waits for RocketMQ. */

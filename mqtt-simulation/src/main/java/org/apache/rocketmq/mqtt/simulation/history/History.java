@@ -252,6 +252,12 @@ public final class History {
                 joins.getOrDefault(end.node(), new TreeSet<>()).higher(end.ended()), NEVER);
     }
 
+    /** Whether a gateway has asked for a new lease in this time. */
+    public boolean hasJoined(int gateway, long from, long to) {
+        Long next = joins.getOrDefault("gateway-" + gateway, new TreeSet<>()).ceiling(from);
+        return next != null && next <= to;
+    }
+
     public static int indexOf(String node) {
         return Integer.parseInt(node.substring("gateway-".length()));
     }

@@ -290,6 +290,23 @@ class MessageChecksTest {
     }
 
     @Test
+    void acceptsARepeatInAGroupOnlyAtTheEndOfTheLeaseOfAGatewayThatStepsBack() {
+        Connection client = story.subscriber("$share/g/a/+", 1);
+        story.fault(Disturbance.Kind.STEPPED_BACK, 2, 30);
+        Message message = story.publish("a/1", 1);
+        story.deliver(message, client);
+        story.history.joined("gateway-2");
+        story.deliver(message, client);
+        assertThat(story.findings()).isEmpty();
+
+        story.pass(3);
+        Message later = story.publish("a/1", 1);
+        story.deliver(later, client);
+        story.deliver(later, client);
+        assertThat(story.findings()).containsExactly("group-repeated");
+    }
+
+    @Test
     void findsDisorderInAnOrderedGroup() {
         Connection client = story.subscriber("$oshare/g/a/+", 1);
         Message message = story.publish("a/1", 1);
