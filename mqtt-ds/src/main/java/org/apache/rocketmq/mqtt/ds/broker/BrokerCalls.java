@@ -48,6 +48,7 @@ public final class BrokerCalls {
 
     final BrokerConnections connections;
     volatile BooleanSupplier isHopeless = () -> false;
+    volatile boolean givesUpMessages;
     private final BrokerAdmin admin;
     private final KeyIndex keys;
     final SlaveProgress slaves;
@@ -185,6 +186,11 @@ public final class BrokerCalls {
     /** Whether messages should not wait for a broker: none answers this gateway, and others take over its clients. */
     public boolean isHopeless() {
         return isHopeless.getAsBoolean();
+    }
+
+    /** Whether others take over the work of this gateway, so that no message should wait for a broker that is silent. */
+    public boolean givesUpMessages() {
+        return givesUpMessages;
     }
 
     /** Whether a message certainly did not reach the broker when its send failed. */

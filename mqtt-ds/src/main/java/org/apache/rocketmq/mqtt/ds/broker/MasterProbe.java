@@ -32,6 +32,16 @@ public record MasterProbe(Cluster cluster) implements BrokerProbe {
     @Override
     public void giveUpMessages(boolean isWanted) {
         cluster.calls().isHopeless = () -> isWanted && cluster.answering().isEmpty();
+        cluster.calls().givesUpMessages = isWanted;
+        if (isWanted) {
+            // A message is sent on a quiet connection, shortly before the gateway steps back. The message cannot fail
+            // while that connection is open, and the connection counts as dead only after two time-outs. Its duty, and
+            // with it the end of the lease, would wait for these time-outs and for one more attempt.
+            // (StepBackStoriesTest#anUnansweredSendDoesNotProlongAStepBack)
+            cluster.expected().stream()
+                    .filter(broker -> !broker.answers())
+                    .forEach(broker -> cluster.calls().connections.sends.disconnect(broker.address()));
+        }
     }
 
     @Override

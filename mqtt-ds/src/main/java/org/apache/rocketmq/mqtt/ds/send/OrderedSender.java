@@ -79,7 +79,7 @@ final class OrderedSender extends LoopWorkers.Worker<List<Outgoing>> {
     /** Sends the oldest message, and others with it if possible. */
     private void sendFrom(Outgoing oldest) {
         oldest.beginTurn();
-        oldest.endIfWithdrawn(context.calls().isHopeless());
+        oldest.endIfWithdrawn(isHopeless(oldest));
         SendAttempts own = attempts.of(oldest);
         if (oldest.isLate()) {
             drop(oldest, true, own.late());
@@ -244,7 +244,7 @@ final class OrderedSender extends LoopWorkers.Worker<List<Outgoing>> {
             LOG.debug("topic={} publisher={} not stored yet: {}", own.topic(), own.publisher(), fault.toString());
             context.log().retries.increment();
             context.topics().recheck(own.parent());
-            message.endIfWithdrawn(context.calls().isHopeless());
+            message.endIfWithdrawn(isHopeless(message));
         }
         // The broker may have stored this message of QoS 0, and it has no key to search for. A second send could
         // deliver it twice, so only this message is dropped.
@@ -258,6 +258,18 @@ final class OrderedSender extends LoopWorkers.Worker<List<Outgoing>> {
                             () -> !message.isLate())
                     .after(fault, failures, () -> sendAgain(message), () -> drop(message, retry, fault));
         }
+    }
+
+    /**
+     * Whether the gateway steps back, and the message cannot be stored from here.
+     *
+     * <p>A send gets no answer, and the gateway then steps back because it does not reach that broker. Another broker
+     * answers, but the message needs a search at the first one. If we tried until the deadline, the message would keep
+     * its duty here, and the groups, queues and wills would wait with it for the end of the lease.
+     * See {@code StepBackStoriesTest#anUnansweredSendDoesNotProlongAStepBack}.
+     */
+    private boolean isHopeless(Outgoing message) {
+        return context.calls().givesUpMessages() && (context.calls().isHopeless() || message.awaitsSilentBroker());
     }
 
     private void sendAgain(Outgoing message) {

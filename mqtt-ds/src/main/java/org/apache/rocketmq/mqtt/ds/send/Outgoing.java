@@ -357,6 +357,11 @@ final class Outgoing {
         return !unanswered.isEmpty();
     }
 
+    /** Whether the next send needs a search at a broker that does not answer. */
+    boolean awaitsSilentBroker() {
+        return keyToFind() != null && unanswered.keySet().stream().anyMatch(broker -> !broker.answers());
+    }
+
     /** No broker had the message when the search started. */
     void notFound(long searchStartedAt) {
         mayBeStored = false;
@@ -467,7 +472,7 @@ final class Outgoing {
      * client would wait until this gateway reaches the broker again.
      * See {@code InterruptedWorkTest#aPublisherDoesNotWaitUntilItsFormerGatewayReachesTheBrokerAgain}.
      *
-     * @param isHopeless whether all messages count as withdrawn: see {@link BrokerCalls#isHopeless}
+     * @param isHopeless whether the message counts as withdrawn: see {@link BrokerCalls#givesUpMessages}
      */
     void endIfWithdrawn(boolean isHopeless) {
         if (lastBroker != null

@@ -17,7 +17,10 @@ public interface BrokerProbe {
     /** Sends each master a request, so that a silent one becomes {@linkplain #unreached unreached} also while no client needs it. */
     void ping();
 
-    /** While this is set and no master answers, messages fail at once, and do not wait for the return of a broker. */
+    /**
+     * While this is set, messages do not wait for the return of a broker. They fail if no master answers, or if only a silent
+     * master can tell whether it has stored them. Setting it closes the connections for sends to silent masters.
+     */
     void giveUpMessages(boolean isWanted);
 
     /** Whether a server answers a request that is sent now. Completes within a few seconds, and never fails. */

@@ -164,6 +164,14 @@ public final class AsyncRemotingClient implements AutoCloseable {
         }
     }
 
+    /** Closes the open connections to a server, and fails their requests. An attempt to connect goes on. */
+    public void disconnect(String address) {
+        ServerLink link = links.get(address);
+        if (link != null && link.wasConnected()) {
+            link.end();
+        }
+    }
+
     private void onEnd(ServerLink link) {
         if (link.wasConnected() && !isClosed) {
             closed.accept(link.address());
