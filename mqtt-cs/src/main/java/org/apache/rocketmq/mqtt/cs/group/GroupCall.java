@@ -35,7 +35,13 @@ sealed interface GroupCall {
             int priority) {}
 
     /** From the holder, see {@link org.apache.rocketmq.mqtt.cs.deliver.GroupMember#dismiss}. For a shared subscription: the holder has given the group up. */
-    record Dismiss(GroupName group, long member) implements GroupCall {}
+    record Dismiss(GroupName group, long member) implements GroupCall {
+        /**
+         * In place of a member: the holder has lost the group or queue. No member has this number, so earlier releases
+         * ignore it for a queue.
+         */
+        static final long HOLDER = 0;
+    }
 
     /** The connection of a member has ended, see {@link org.apache.rocketmq.mqtt.cs.deliver.SharedGroup#leave}. */
     record Leave(GroupName group, long member, boolean hasUnknownResult) implements GroupCall {}

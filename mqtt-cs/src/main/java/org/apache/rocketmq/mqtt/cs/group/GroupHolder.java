@@ -315,6 +315,12 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
             // If the next session has failed before its claim, the present session is still open, and would keep the
             // claim without a holder. (SharedGroupTest#aGroupThatCannotBeClaimedAgainIsGivenUp)
             session.close(reason, null);
+            // A gateway that steps back ends its lease, so that others take its groups. They would notice that only
+            // with their next list of members, and the group would stand still for up to one more second.
+            // (StepBackStoriesTest#otherGatewaysTakeAGroupSoonAfterItsHolderHasGivenUpItsLease)
+            if (reason == End.LEASE_LOST) {
+                remote.tellLoss();
+            }
             onLost.run();
         }
     }

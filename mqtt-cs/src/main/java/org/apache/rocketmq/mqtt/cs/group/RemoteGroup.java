@@ -224,7 +224,8 @@ final class RemoteGroup implements GroupConnection {
             return false;
         } else if (call instanceof GroupCall.Give give) {
             find(give.member()).ifPresent(remote -> give(remote, give.entries()));
-        } else if (call instanceof GroupCall.Dismiss && !name.isQueue()) {
+        } else if (call instanceof GroupCall.Dismiss dismiss
+                && (!name.isQueue() || dismiss.member() == GroupCall.Dismiss.HOLDER)) {
             lost();
         } else if (call instanceof GroupCall.Dismiss dismiss) {
             find(dismiss.member()).ifPresent(remote -> remote.member.dismiss());

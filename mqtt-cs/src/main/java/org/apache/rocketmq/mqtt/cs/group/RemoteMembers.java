@@ -239,6 +239,13 @@ final class RemoteMembers {
                 .forEach(gateway -> gateway.members.values().stream().findAny().ifPresent(Member::dismiss));
     }
 
+    /** Tells the other gateways that this one has lost the group. Needs no answer: their next list of members is refused. */
+    void tellLoss() {
+        for (String node : gateways.keySet()) {
+            var _ = peers.ask(node, new GroupCall.Dismiss(name, GroupCall.Dismiss.HOLDER));
+        }
+    }
+
     @Nullable
     GroupMember find(String node, long number) {
         Gateway gateway = gateways.get(node);

@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.event.Level;
 
@@ -52,6 +53,23 @@ final class StepBackStoriesTest {
         assertThat(secondsAt("publisher=null not stored yet")).isGreaterThan((double) FAULT_AT.toSeconds());
         assertThat(secondsAt("gives up its lease") - secondsAt("has stepped back"))
                 .isLessThan(4.25);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MQTT5, 0", "MQTT5, 500", "AMQP, 0", "AMQP, 500"})
+    void otherGatewaysTakeAGroupSoonAfterItsHolderHasGivenUpItsLease(Profile.Protocol protocol, int joinsAfterMillis) {
+        String group = "$share/g/a/x";
+        at(Plans.BEGIN, new Action.Subscribe(Profile.of("first", protocol, 1, 0), group, 1, List.of()));
+        at(
+                Plans.BEGIN.plusMillis(1_000 + joinsAfterMillis),
+                new Action.Subscribe(Profile.of("second", protocol, 0, 0), group, 1, List.of()));
+        cut(1, Target.BROKERS);
+
+        run(Variant.plain());
+
+        log.removeIf(line -> line.contains("[gateway-1/") && line.contains("held by this gateway"));
+        assertThat(secondsAt("held by this gateway") - secondsAt("gives up its lease"))
+                .isBetween(0.0, 0.55);
     }
 
     private void at(Duration time, Action action) {
