@@ -6,7 +6,7 @@
 
   <groupId>org.apache.rocketmq.mqtt</groupId>
   <artifactId>mqtt-parent</artifactId>
-  <version>2.2.0</version>
+  <version>3.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>RocketMQ MQTT</name>
   <description>An MQTT gateway that keeps every message once, in Apache RocketMQ.</description>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>org.apache.rocketmq.mqtt</groupId>
     <artifactId>mqtt-parent</artifactId>
-    <version>2.2.0</version>
+    <version>3.0.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>mqtt-meta</artifactId>

@@ -2,10 +2,10 @@
 #
 # A gateway or, with bin/meta.sh or bin/front.sh as entry point, a metadata member or a front. Built in the folder of the unpacked archive:
 #
-#     docker build -f container/Dockerfile -t rocketmq-mqtt:2.2.0 .
+#     docker build -f container/Dockerfile -t rocketmq-mqtt:3.0.0-SNAPSHOT .
 
 FROM eclipse-temurin:25-jre
-LABEL org.opencontainers.image.title=rocketmq-mqtt org.opencontainers.image.version=2.2.0 org.opencontainers.image.licenses=Apache-2.0
+LABEL org.opencontainers.image.title=rocketmq-mqtt org.opencontainers.image.version=3.0.0-SNAPSHOT org.opencontainers.image.licenses=Apache-2.0
 
 COPY bin/ /opt/rocketmq-mqtt/bin/
 COPY conf/ /opt/rocketmq-mqtt/conf/

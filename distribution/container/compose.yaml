@@ -32,7 +32,7 @@ x-rocketmq: &rocketmq
 
 x-node: &node
   <<: *restricted
-  image: rocketmq-mqtt:2.2.0
+  image: rocketmq-mqtt:3.0.0-SNAPSHOT
   depends_on: [namesrv, broker]
   # Longer than MQTT_STOP_TIMEOUT, which is longer than closeTimeoutMs.
   stop_grace_period: 75s

@@ -7,7 +7,7 @@
 
   <groupId>org.apache.rocketmq.mqtt</groupId>
   <artifactId>mqtt-rocketmq-proxy</artifactId>
-  <version>2.2.0</version>
+  <version>3.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <description>The files of RocketMQ's proxy, broker, name server and controller, which tests start as processes. They are on no class path, and are not shipped.</description>
 

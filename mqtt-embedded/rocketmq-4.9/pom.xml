@@ -7,7 +7,7 @@
 
   <groupId>org.apache.rocketmq.mqtt</groupId>
   <artifactId>mqtt-rocketmq-4.9</artifactId>
-  <version>2.2.0</version>
+  <version>3.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <description>The files of a RocketMQ 4.9, which tests start as a process. On nobody's class path, and not shipped.</description>
 

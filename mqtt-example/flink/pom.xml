@@ -7,7 +7,7 @@
 
   <groupId>org.apache.rocketmq.mqtt</groupId>
   <artifactId>mqtt-example-flink</artifactId>
-  <version>2.2.0</version>
+  <version>3.0.0-SNAPSHOT</version>
   <description>A Flink job that copies the messages of devices from the AMQP port to Kafka.</description>
 
   <properties>

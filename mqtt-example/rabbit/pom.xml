@@ -7,7 +7,7 @@
 
   <groupId>org.apache.rocketmq.mqtt</groupId>
   <artifactId>mqtt-example-rabbit</artifactId>
-  <version>2.2.0</version>
+  <version>3.0.0-SNAPSHOT</version>
   <description>Backend services with Spring AMQP, Spring Cloud Stream and Camel, written as for RabbitMQ.</description>
 
   <properties>

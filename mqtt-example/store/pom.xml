@@ -7,13 +7,13 @@
 
   <groupId>org.apache.rocketmq.mqtt</groupId>
   <artifactId>mqtt-example-store</artifactId>
-  <version>2.2.0</version>
+  <version>3.0.0-SNAPSHOT</version>
   <description>A store in memory, in place of RocketMQ.</description>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
-    <gateway.version>2.2.0</gateway.version>
+    <gateway.version>3.0.0-SNAPSHOT</gateway.version>
   </properties>
 
   <dependencies>

@@ -7,7 +7,7 @@
 
   <groupId>org.apache.rocketmq.mqtt</groupId>
   <artifactId>mqtt-style-compiler</artifactId>
-  <version>2.2.0</version>
+  <version>3.0.0-SNAPSHOT</version>
   <description>javac with Error Prone and NullAway, for the build. Not shipped.</description>
 
   <properties>

@@ -248,7 +248,7 @@ spec:
       initContainers:
         # The volume "run" hides the image's archive of classes, with which Java starts faster.
         - name: classes
-          image: "rocketmq-mqtt:2.2.0"
+          image: "rocketmq-mqtt:3.0.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -265,7 +265,7 @@ spec:
             - {name: run, mountPath: /mnt}
       containers:
         - name: member
-          image: "rocketmq-mqtt:2.2.0"
+          image: "rocketmq-mqtt:3.0.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -375,7 +375,7 @@ spec:
       initContainers:
         # The volume "run" hides the image's archive of classes, with which Java starts faster.
         - name: classes
-          image: "rocketmq-mqtt:2.2.0"
+          image: "rocketmq-mqtt:3.0.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -392,7 +392,7 @@ spec:
             - {name: run, mountPath: /mnt}
         # A gateway must not be newer than a member, so it waits until an upgrade has reached all members.
         - name: members-first
-          image: "rocketmq-mqtt:2.2.0"
+          image: "rocketmq-mqtt:3.0.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -423,7 +423,7 @@ spec:
               valueFrom: {secretKeyRef: {name: "rocketmq-mqtt", key: adminToken}}
       containers:
         - name: gateway
-          image: "rocketmq-mqtt:2.2.0"
+          image: "rocketmq-mqtt:3.0.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -569,7 +569,7 @@ spec:
           labelSelector: {matchLabels: {app: mqtt-front}}
       containers:
         - name: front
-          image: "rocketmq-mqtt:2.2.0"
+          image: "rocketmq-mqtt:3.0.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

@@ -144,7 +144,7 @@ spec:
       initContainers:
         # The volume "run" hides the image's archive of classes, with which Java starts faster.
         - name: classes
-          image: "rocketmq-mqtt:2.2.0"
+          image: "rocketmq-mqtt:3.0.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -161,7 +161,7 @@ spec:
             - {name: run, mountPath: /mnt}
       containers:
         - name: gateway
-          image: "rocketmq-mqtt:2.2.0"
+          image: "rocketmq-mqtt:3.0.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
