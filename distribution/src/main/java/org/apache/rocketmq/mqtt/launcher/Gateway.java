@@ -94,7 +94,6 @@ public final class Gateway implements Launch.Part {
             beans.registerSingleton("clusterNode", node); // Spring does not close it
         }
         context.register(GatewayBeans.class);
-        context.addBeanFactoryPostProcessor(new FormerBeans());
         try {
             settings.extension().ifPresent(name -> context.register(extension(name)));
             context.refresh();

@@ -56,7 +56,6 @@ import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
-import org.apache.rocketmq.mqtt.common.runtime.Stalls;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.Network;
@@ -75,7 +74,6 @@ import org.apache.rocketmq.mqtt.ds.event.FigureSource;
 import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
 import org.apache.rocketmq.mqtt.launcher.admin.MetadataQueries;
-import org.apache.rocketmq.mqtt.launcher.compat.PluginNodes;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
 import org.apache.rocketmq.mqtt.launcher.process.Launch;
@@ -140,11 +138,10 @@ class GatewayBeans {
         return host.newScheduler("mqtt-scheduler");
     }
 
-    /** The MQTT server updates them. Extensions may take the bean with its deprecated type. */
+    /** The MQTT server updates them. */
     @Bean
-    @SuppressWarnings("deprecation")
-    Stalls stalls(Host host) {
-        return new Stalls(host::nanos);
+    PauseDetector stalls(Host host) {
+        return new PauseDetector(host::nanos);
     }
 
     @Bean(destroyMethod = "close")
@@ -558,7 +555,7 @@ class GatewayBeans {
         ClientLimits limits = settings.connect().clientLimits();
         Api api = new Api(
                 new ApiPorts(
-                        PluginNodes.complete(nodes, metadata.nodes()),
+                        nodes,
                         peers,
                         metadata.clients(),
                         stage::clients,
