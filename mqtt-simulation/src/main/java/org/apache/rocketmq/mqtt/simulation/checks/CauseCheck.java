@@ -15,7 +15,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
@@ -39,9 +38,7 @@ record CauseCheck(History history, Excuses excuses, Verdict verdict) {
                 session.subscriptions.forEach(this::retainedFirst);
             }
         }
-        if (excuses.limits().features().contains(Feature.FORMAT_5)) {
-            byTopic(message -> message.retain).values().forEach(this::oneValue);
-        }
+        byTopic(message -> message.retain).values().forEach(this::oneValue);
         byTopic(message -> message.topic.endsWith(Message.JOB_FOR_EACH_MEMBER))
                 .values()
                 .forEach(this::idleMembersFirst);

@@ -14,7 +14,6 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
@@ -150,9 +149,7 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
     }
 
     private boolean cannotMove(long from, long to) {
-        return !limits.features().contains(Feature.PLANNED_RESTARTS)
-                || faults.hitRocketMq(ANY, from, to)
-                || faults.hitLease(ANY, from, to);
+        return faults.hitRocketMq(ANY, from, to) || faults.hitLease(ANY, from, to);
     }
 
     /** A CONNECT that its client has given up can still arrive, and take the session over. */

@@ -57,8 +57,6 @@ enum Excuse {
     PLANNED_STOP,
     /** The assumption that wall clocks agree. */
     CLOCKS_DIFFER,
-    /** Acknowledged messages can come again during an upgrade. */
-    EARLIER_RELEASE,
 
     /** The client does not read or does not acknowledge. */
     CLIENT_STALLED,

@@ -3,14 +3,12 @@ package org.apache.rocketmq.mqtt.simulation.checks;
 
 import java.time.Duration;
 import java.util.Set;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 
 /**
  * The settings on which the guarantees depend.
  *
  * @param brokerBy the values that this key has during the run
- * @param features those that {@code compatibleWith} allows
  * @param keepsAcknowledged whether acknowledgements wait for a slave, and no broker loses power
  */
 public record Limits(
@@ -23,7 +21,6 @@ public record Limits(
         Set<String> brokerBy,
         int maxInflight,
         int maxBeforeFirstAnswer,
-        Set<Feature> features,
         boolean keepsAcknowledged) {
     /** How many messages of QoS 1 and 2 a client may have in flight. */
     int window(Profile client) {

@@ -11,7 +11,6 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
@@ -39,12 +38,10 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
                         && causes.mayBeIsolated(subscription.connection.gateway, from, to)));
     }
 
-    /** After a power loss, and for bursts in earlier formats, only the gateway that has stored an entry restores it. */
+    /** After a power loss, only the gateway that has stored an entry restores it. */
     private boolean lacksRestorer(Message message) {
         long to = message.lastEntryDestroyed;
-        return (faults.hit(Disturbance.ANY, message.due(), to, Disturbance.Kind.BROKER_LOST_POWER)
-                        || (message.origin != Message.Origin.SERVICE
-                                && !limits.features().contains(Feature.FORMAT_5)))
+        return faults.hit(Disturbance.ANY, message.due(), to, Disturbance.Kind.BROKER_LOST_POWER)
                 && causes.hitPublisher(message, message.due(), to + RESTORE_TIME, GATEWAY_CRASHED, GATEWAY_ENDED);
     }
 

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Change;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
@@ -95,9 +94,8 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
         }
     }
 
-    /** Earlier formats order only the wills that the client's new gateway stores itself. */
     private void earlierWillsFirst(Connection connection, List<Message> own) {
-        if (own.isEmpty() || !excuses.limits().features().contains(Feature.FORMAT_5)) {
+        if (own.isEmpty()) {
             return;
         }
         Message first =

@@ -16,7 +16,6 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
@@ -70,9 +69,8 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                         PEER_CUT)
                 .map(Disturbance::from)
                 .min(Long::compare)
-                .flatMap(failed -> Excuse.GATEWAY_AWAY
-                        .when(session.client.isMqtt5() || mayHaveSent(session, failed, released))
-                        .or(() -> Excuse.EARLIER_RELEASE.when(!limits.features().contains(Feature.FORMAT_6))));
+                .flatMap(failed ->
+                        Excuse.GATEWAY_AWAY.when(session.client.isMqtt5() || mayHaveSent(session, failed, released)));
     }
 
     /** For the PUBREL of a message that an earlier connection may have carried, and that is too old or no longer retained. */
@@ -182,14 +180,10 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                 && connection.next == second.connection
                 && !startedAfterLeaseEnd(second, gateway, connection.accepted)
                 && !faults.hit(gateway, sent, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, GATEWAY_STOPPED, PEER_CUT);
-        boolean passesThroughMetadata =
-                !shared && limits.features().contains(Feature.FLEETS) && !faults.hitLease(ANY, sent, second.at);
+        boolean passesThroughMetadata = !shared && !faults.hitLease(ANY, sent, second.at);
         return Excuse.GATEWAY_AWAY
                 .when(!isReachable && faults.hitLease(gateway, sent, committed))
                 .or(() -> Excuse.HOLDER_STEPPED_BACK.when(shared && gaveUpLease(sent - WRITE, committed)))
-                .or(() -> Excuse.EARLIER_RELEASE.when(!limits.features().contains(Feature.SENT_AHEAD)
-                        && connection != second.connection
-                        && second.qos == 1))
                 .or(() -> Excuse.PEERS_APART.when(
                         !passesThroughMetadata && faults.hit(gateway, sent, committed, PEER_CUT)))
                 .or(() ->

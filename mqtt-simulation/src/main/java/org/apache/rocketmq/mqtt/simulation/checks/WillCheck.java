@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.rules.WillRules.End;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.History;
@@ -129,7 +128,6 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
                         .orElse(NEVER);
         return will.retain
                 && from != NEVER
-                && excuses.limits().features().contains(Feature.FORMAT_5)
                 && history.messages.stream()
                         .anyMatch(newer -> newer.retain
                                 && newer.topic.equals(will.topic)

@@ -5,12 +5,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.clients.Action.Leave.SessionEnd;
 import org.apache.rocketmq.mqtt.simulation.clients.Content.Option;
 import org.apache.rocketmq.mqtt.simulation.history.Connection.End;
@@ -37,14 +35,9 @@ public final class Workload {
     private final List<Action.Subscribe> members = new ArrayList<>();
 
     private final List<Supplier<Action>> features = new ArrayList<>();
-    private final boolean hasTimetables;
-    private final boolean hasLinks;
     private int newNames;
 
-    /** @param allowed what {@code compatibleWith} leaves. Replays need a rule, which only the newest format stores */
-    public Workload(RandomGenerator random, Set<Feature> allowed) {
-        this.hasTimetables = allowed.contains(Feature.TIMETABLES);
-        this.hasLinks = allowed.contains(Feature.FLEETS);
+    public Workload(RandomGenerator random) {
         this.random = random;
         int count = random.nextInt(4, 7);
         for (int i = 0; i < count; i++) {
@@ -66,15 +59,15 @@ public final class Workload {
                 this::send,
                 this::change,
                 this::returnWithPackets,
-                hasTimetables ? this::delay : this::publish);
+                this::delay);
         optional.stream().filter(feature -> random.nextBoolean()).forEach(features::add);
         if (oneIn(3)) {
             addGroup();
         }
-        if (oneIn(4) && allowed.contains(Feature.NAMED_QUEUES)) {
+        if (oneIn(4)) {
             addQueue();
         }
-        if (oneIn(6) && allowed.contains(Feature.FLEETS)) {
+        if (oneIn(6)) {
             members.add(new Action.Subscribe(
                     profile("r0", random.nextInt(4)),
                     "$s/earliest/" + pick(List.of("a/x/+", "a/y/#", "b/#")),
@@ -159,7 +152,7 @@ public final class Workload {
 
     private void addQueue() {
         String topics = pick(List.of("a/#", "a/x/+", "+/x/0"));
-        String filter = (hasLinks && topics.equals("a/x/+") ? "$share/linked/" : "$share/q/") + topics;
+        String filter = (topics.equals("a/x/+") ? "$share/linked/" : "$share/q/") + topics;
         List<Action> then = List.of(new Action.Publish(pick(devices), Content.of("a/x/0", 1)));
         for (int i = random.nextInt(2); i >= 0; i--) {
             Profile service = Profile.of("q" + i, Protocol.AMQP, random.nextInt(3), 0);
@@ -321,8 +314,7 @@ public final class Workload {
     private Action address() {
         Profile sender = pick(devices);
         boolean service = random.nextBoolean();
-        Option option =
-                (service || sender.isMqtt5()) && random.nextBoolean() && hasTimetables ? Option.RECEIPT : Option.NONE;
+        Option option = (service || sender.isMqtt5()) && random.nextBoolean() ? Option.RECEIPT : Option.NONE;
         Content content = new Content(
                 List.of("a/p2p/" + (oneIn(4) ? "unknown" : pick(devices).name())), 1, option, 0);
         return service ? new Action.Send(content) : new Action.Publish(sender, content);

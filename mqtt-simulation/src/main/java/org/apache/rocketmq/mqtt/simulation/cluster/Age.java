@@ -5,8 +5,6 @@ import com.google.common.collect.ImmutableList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
-import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 
 /**
  * A number that only grows, and so is large in an old cluster. It starts just below a boundary, so that a run crosses
@@ -58,7 +56,7 @@ public enum Age {
     public static Variant addTo(Variant variant, RandomGenerator random) {
         Variant old = variant;
         for (Age age : values()) {
-            List<Long> boundaries = age.boundariesIn(variant);
+            List<Long> boundaries = age.boundaries;
             long boundary = boundaries.get(random.nextInt(boundaries.size()));
             long start = boundary - random.nextLong(age.leastBelow, age.mostBelow);
             old = random.nextInt(100) < age.percentIn(variant) ? age.set(old, start) : old;
@@ -66,20 +64,10 @@ public enum Age {
         return old;
     }
 
-    /** Without format 6, gateways refuse to store in a log that nears 2^50. */
-    private List<Long> boundariesIn(Variant variant) {
-        boolean isLimited = (this == LOG_OFFSET || this == OTHER_LOG_OFFSET)
-                && !variant.features().contains(Feature.FORMAT_6);
-        return boundaries.stream()
-                .filter(each -> !isLimited || each < CommitLogState.STEP)
-                .toList();
-    }
-
     private int percentIn(Variant variant) {
         return switch (this) {
-            case BUCKET_OFFSET -> variant.features().contains(Feature.BUCKETS) ? 25 : 0;
-            case WIDE_BUCKET_OFFSET ->
-                variant.features().contains(Feature.FLEETS) && variant.keys().containsKey(Variant.MOST_NAMES) ? 40 : 0;
+            case BUCKET_OFFSET -> 25;
+            case WIDE_BUCKET_OFFSET -> variant.keys().containsKey(Variant.MOST_NAMES) ? 40 : 0;
             default -> 80;
         };
     }

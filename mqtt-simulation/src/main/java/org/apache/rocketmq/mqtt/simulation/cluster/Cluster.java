@@ -17,7 +17,6 @@ import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.TenantEntry;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.bridge.RemoteClient;
 import org.apache.rocketmq.mqtt.cs.front.Front;
 import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
@@ -148,12 +147,6 @@ public final class Cluster {
         writeSettings();
     }
 
-    /** Each gateway lacks the key {@code compatibleWith} from its next start on. */
-    public void finishUpgrade() {
-        keys = new ClusterKeys(variant.with("compatibleWith", "none"));
-        writeSettings();
-    }
-
     /** Starts further groups of the metadata, which each gateway has from its next start on. */
     public void addGroups(int count) {
         for (int i = 0; i < count; i++) {
@@ -189,8 +182,7 @@ public final class Cluster {
 
     /** Whether a further read-only broker is a planned change that keeps the order, and leaves a writable one. */
     public boolean canDrainBroker() {
-        return variant.features().contains(Feature.FLEETS)
-                && rocketMq.brokers().stream().filter(BrokerGroup::isWritable).count() > 1;
+        return rocketMq.brokers().stream().filter(BrokerGroup::isWritable).count() > 1;
     }
 
     private List<Machine> machines(String name, int subnet, int count) {
@@ -243,7 +235,7 @@ public final class Cluster {
             }
             world.runFor(READINESS_CHECK);
         }
-        return settings().metadata().holdsFeatures() || storeRules(Tenant.DEFAULT);
+        return storeRules(Tenant.DEFAULT);
     }
 
     /** Creates a tenant with the same rules. */

@@ -11,7 +11,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
@@ -65,7 +64,7 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
         if (keys.containsKey("retryIntervalSeconds")) {
             sometimes(random, 50, keys, "maxRetryTime", "1");
         }
-        sometimes(random, 10, keys, "compatibleWith", "9dc8cae3", "9dc8cae3", "d44a9946");
+        sometimes(random, 10, keys, "compatibleWith", "6");
         sometimes(random, 35, keys, MOST_ROUTES, "0", "2", "8"); // summaries, at once or during the run
         sometimes(random, 50, keys, "brokerBy", "device");
         sometimes(random, 30, keys, "refreshIntervalMs", "1000"); // changes of brokers take effect under the load
@@ -116,11 +115,6 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
                 || brokers.stream()
                         .map(BrokerSetup::replication)
                         .allMatch(each -> each == Replication.CONTROLLER || each == Replication.NONE);
-    }
-
-    /** The formats that the gateways may use. */
-    public Set<Feature> features() {
-        return Feature.compatibleWith(keys.getOrDefault("compatibleWith", "none"));
     }
 
     private static boolean confirmsReplication(BrokerSetup broker) {

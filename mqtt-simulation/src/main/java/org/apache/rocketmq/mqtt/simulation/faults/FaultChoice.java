@@ -8,7 +8,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
@@ -69,7 +68,7 @@ public final class FaultChoice {
                 default -> millis;
             };
         }
-        if (variant.features().contains(Feature.FLEETS) && variant.keys().containsKey(Variant.MOST_NAMES)) {
+        if (variant.keys().containsKey(Variant.MOST_NAMES)) {
             faults.addAll(usedUpNames(faults, begin, millis));
         }
         return faults;
@@ -218,7 +217,7 @@ public final class FaultChoice {
     private List<Fault> layoutChange(Duration at, Target master, Duration lasts) {
         Duration noticed = lasts.plusSeconds(variant.keys().containsKey("refreshIntervalMs") ? 4 : 16);
         int kind = random.nextInt(4);
-        if (!variant.features().contains(Feature.FLEETS) || (variant.brokers().size() > 1 && kind < 2)) {
+        if (variant.brokers().size() > 1 && kind < 2) {
             return List.of(new StorageFault(at, master, BrokerFault.READ_ONLY, noticed));
         }
         if (variant.brokers().size() == 1 || kind == 2) {

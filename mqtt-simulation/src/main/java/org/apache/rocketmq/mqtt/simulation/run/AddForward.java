@@ -27,11 +27,11 @@ record AddForward(Duration at, int batchSize, int maxRequests, ForwardReceiver.H
     }
 
     /** @param mayFail whether half of the receivers have an outage, and half refuse some messages */
-    static AddForward random(Duration at, RandomGenerator random, boolean mayBeParallel, boolean mayFail) {
+    static AddForward random(Duration at, RandomGenerator random, boolean mayFail) {
         return new AddForward(
                 at,
                 random.nextBoolean() ? 1 : BATCH_SIZE,
-                mayBeParallel && random.nextInt(4) > 0 ? 8 : 1,
+                random.nextInt(4) > 0 ? 8 : 1,
                 new ForwardReceiver.Habits(
                         Duration.ZERO,
                         Duration.ofMillis(random.nextInt(10_000)),
@@ -54,7 +54,7 @@ record AddForward(Duration at, int batchSize, int maxRequests, ForwardReceiver.H
                         "",
                         "",
                         version,
-                        Forward.Mode.LEGACY,
+                        batchSize == 1 ? Forward.Mode.STRUCTURED : Forward.Mode.BATCHED,
                         maxRequests),
                 status -> true);
     }

@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.JobLoad;
 import org.apache.rocketmq.mqtt.simulation.clients.ParcelLoad;
@@ -90,9 +89,8 @@ public final class Plans {
         Groups drawn = division.nextInt(4) == 0 && wanted == null
                 ? Groups.values()[families == null && !isSick ? division.nextInt(1, 4) : 1]
                 : Groups.NONE;
-        Groups groups = variant.features().contains(Feature.FLEETS) && variant.topology() == Topology.SEPARATE
-                ? Objects.requireNonNullElse(wantedGroups, drawn)
-                : Groups.NONE;
+        Groups groups =
+                variant.topology() == Topology.SEPARATE ? Objects.requireNonNullElse(wantedGroups, drawn) : Groups.NONE;
         if (groups == Groups.FROM_START || groups == Groups.BOTH) {
             variant = variant.with(Variant.FURTHER_GROUPS, Integer.toString(division.nextInt(1, 4)));
         }
@@ -116,7 +114,7 @@ public final class Plans {
         if (groups == Groups.ADDED || groups == Groups.BOTH) {
             faults.add(new AddGroups(BEGIN.plusMillis(division.nextLong(1_000, millis / 2)), Duration.ofSeconds(12)));
         }
-        Workload workload = new Workload(new SeededRandom(seed, "workload"), variant.features());
+        Workload workload = new Workload(new SeededRandom(seed, "workload"));
         List<ClientStep> load = new ArrayList<>(workload.steps(Duration.ofMillis(millis)));
         Scenes scenes = new Scenes(new SeededRandom(seed, "scenes"), millis);
         scenes.addUsual(variant.retryInterval().toMillis());
@@ -143,11 +141,11 @@ public final class Plans {
         load.addAll(workload.interruptions(new SeededRandom(seed, "interruptions"))
                 .steps(Duration.ofMillis(millis), begins));
         RandomGenerator jobs = new SeededRandom(seed, "jobs");
-        if (jobs.nextInt(3) == 0 && variant.features().contains(Feature.FLEETS)) {
+        if (jobs.nextInt(3) == 0) {
             load.addAll(new JobLoad(jobs).steps(millis, begins));
         }
         RandomGenerator parcels = new SeededRandom(seed, "parcels");
-        if (parcels.nextInt(3) == 0 && variant.features().contains(Feature.FLEETS)) {
+        if (parcels.nextInt(3) == 0) {
             load.addAll(new ParcelLoad(parcels).steps(millis, begins));
         }
         List<Step> steps = new ArrayList<>(faults);
@@ -155,13 +153,9 @@ public final class Plans {
         RandomGenerator operator = new SeededRandom(seed, "operator");
         long latest = isSick ? EARLIEST_SICKNESS_MILLIS / 2 : millis / 3;
         int rarity = isSick ? 2 : 4;
-        if (operator.nextInt(rarity) == 0 && variant.features().contains(Feature.TIMETABLES)) {
-            steps.add(AddForward.random(
-                    BEGIN.plusMillis(operator.nextLong(latest)),
-                    operator,
-                    variant.features().contains(Feature.FLEETS),
-                    !isSick));
-        } else if (operator.nextInt(rarity) == 0 && variant.features().contains(Feature.FLEETS)) {
+        if (operator.nextInt(rarity) == 0) {
+            steps.add(AddForward.random(BEGIN.plusMillis(operator.nextLong(latest)), operator, !isSick));
+        } else if (operator.nextInt(rarity) == 0) {
             steps.add(AddBridge.random(
                     operator,
                     BEGIN.plusMillis(operator.nextLong(latest)),
@@ -190,7 +184,7 @@ public final class Plans {
         if (random.nextInt(5) < 2) {
             variant = variant.with(Variant.SHIPPED, "true");
         }
-        return random.nextInt(12) == 0 && variant.features().contains(Feature.FLEETS) ? Twins.addTo(variant) : variant;
+        return random.nextInt(12) == 0 ? Twins.addTo(variant) : variant;
     }
 
     /** A shorter plan that still has a finding of this kind. */

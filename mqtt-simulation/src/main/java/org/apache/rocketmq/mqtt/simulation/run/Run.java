@@ -15,7 +15,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.meta.command.Command;
@@ -206,9 +205,7 @@ public final class Run {
                 settings.metadata().own().timing().nodeLease(),
                 settings.connect().commitInterval(),
                 settings.connect().retryAfter(),
-                plan.variant().features().contains(Feature.PLANNED_RESTARTS)
-                        ? settings.connect().restarts().willDelay()
-                        : Duration.ZERO,
+                settings.connect().restarts().willDelay(),
                 cluster.gatewayCount(),
                 plan.variant().brokers().size()
                         + (int) changes().filter(How.ADD_BROKER::equals).count(),
@@ -217,7 +214,6 @@ public final class Run {
                         : Set.of(plan.variant().brokerBy()),
                 settings.connect().maxInflight(),
                 settings.connect().protocol().maxBeforeFirstAnswer(),
-                plan.variant().features(),
                 plan.variant().survivesFailover()
                         && plan.steps().stream()
                                 .noneMatch(step ->

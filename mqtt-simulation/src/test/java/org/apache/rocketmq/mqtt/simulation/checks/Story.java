@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
@@ -36,7 +35,6 @@ final class Story {
                     Set.of("firstLevel"),
                     32,
                     20,
-                    Feature.compatibleWith("none"),
                     false),
             () -> faults);
     final Connection publisher = connect(Profile.of("publisher", Profile.Protocol.MQTT3, 0, 0));

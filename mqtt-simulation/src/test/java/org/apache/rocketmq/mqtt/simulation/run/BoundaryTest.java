@@ -238,9 +238,9 @@ final class BoundaryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"4, none, true", "4, 9dc8cae3, false", "1000, none, false"})
-    void onlyAUsedBudgetStartsIt(String budget, String compatibleWith, boolean hasBoundary) {
-        keys.putAll(Map.of("maxRocksDbLightQueues", budget, "compatibleWith", compatibleWith));
+    @CsvSource({"4, true", "1000, false"})
+    void onlyAUsedBudgetStartsIt(String budget, boolean hasBoundary) {
+        keys.put("maxRocksDbLightQueues", budget);
         publish(7_000, 15_000, 500, 1);
 
         assertThat(run(List.of(BROKER)).counts().getOrDefault(IN_BUCKETS, 0L) > 0)

@@ -21,8 +21,6 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A subscriber with many quiet filters reads one feed. Times are in milliseconds. */
 final class FeedTest {
@@ -58,10 +56,8 @@ final class FeedTest {
                 .sum();
     }
 
-    /** With {@code compatibleWith}, only the notices are in the feed. */
-    @ParameterizedTest
-    @ValueSource(strings = {"none", "9dc8cae3"})
-    void topicsKeepTheirOrderWhileGatewaysCannotReachEachOther_MQTT_4_6_0_5(String compatibleWith) {
+    @Test
+    void topicsKeepTheirOrderWhileGatewaysCannotReachEachOther_MQTT_4_6_0_5() {
         steps.add(new NetworkFault(
                 Duration.ofSeconds(9),
                 Target.gateway(0),
@@ -73,7 +69,7 @@ final class FeedTest {
         at(15_500, new Action.Leave(WRITER, Connection.End.DISCONNECTED, 0, 1));
         at(15_600, publish(TOPICS));
 
-        Outcome outcome = run(Map.of("compatibleWith", compatibleWith));
+        Outcome outcome = run(Map.of());
 
         assertThat(outcome.counts().keySet()).noneMatch(key -> key.startsWith("out-of-order excused"));
     }

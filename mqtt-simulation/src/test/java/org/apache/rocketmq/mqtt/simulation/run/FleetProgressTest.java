@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.apache.rocketmq.mqtt.simulation.clients.Action;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Content;
@@ -29,18 +28,13 @@ final class FleetProgressTest {
 
     @Test
     void theDevicesShareTheirWritesAndGetNothingTwice() {
-        Map<String, Long> counts = run("none");
+        Map<String, Long> counts = run();
 
         assertThat(counts.get(COMMANDS + "WriteProgress")).isBetween(1L, DEVICES * ROUNDS / 4L);
         assertThat(counts).doesNotContainKey(COMMANDS + "WriteSession");
     }
 
-    @Test
-    void eachWritesByItselfInEarlierFormats() {
-        assertThat(run("9dc8cae3")).doesNotContainKey(COMMANDS + "WriteProgress");
-    }
-
-    private static Map<String, Long> run(String compatibleWith) {
+    private static Map<String, Long> run() {
         List<Step> steps = new ArrayList<>();
         Profile writer = Profile.of("writer", Profile.Protocol.MQTT5, 1, 0);
         for (int i = 0; i < DEVICES; i++) {
@@ -55,10 +49,8 @@ final class FleetProgressTest {
         Duration faultAt = Duration.ofMillis(13_500);
         steps.add(new ServerFault(faultAt, Target.gateway(0), ServerFault.How.CRASH, Duration.ofSeconds(3)));
         steps.add(new MemberFault(faultAt, Target.MEMBERS, MemberFault.How.CRASH, Duration.ofSeconds(1)));
-        Variant variant =
-                new Variant(Variant.plain().brokers(), new TreeMap<>(Map.of("compatibleWith", compatibleWith)));
 
-        Outcome outcome = Run.of(new Plan<>(1, variant, steps));
+        Outcome outcome = Run.of(new Plan<>(1, Variant.plain(), steps));
 
         assertThat(outcome.findings()).isEmpty();
         assertThat(outcome.counts().keySet()).noneMatch(key -> key.matches("(lost|repeated|resend-changed) excused.*"));

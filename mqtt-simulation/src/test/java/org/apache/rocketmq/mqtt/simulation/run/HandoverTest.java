@@ -256,14 +256,11 @@ final class HandoverTest {
         assertThat(outcome.findings()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"none", "9dc8cae3", "d44a9946"})
-    void messagesOfAGatewayWithoutALeaseReachNewSubscriptions(String compatibleWith) {
+    @Test
+    void messagesOfAGatewayWithoutALeaseReachNewSubscriptions() {
         Profile reader = Profile.of("reader", Profile.Protocol.MQTT5, 1, Profile.LASTING);
         Profile writer = Profile.of("writer", Profile.Protocol.MQTT5, 0, 0);
         List<Target> others = List.of(Target.MEMBERS, Target.gateway(1), Target.gateway(2));
-        Variant variant =
-                new Variant(Variant.plain().brokers(), new TreeMap<>(Map.of("compatibleWith", compatibleWith)));
         List<Step> steps = List.of(
                 new ClientStep(Plans.BEGIN, new Action.Publish(writer, Content.of("a/x", 1))),
                 new NetworkFault(
@@ -272,19 +269,18 @@ final class HandoverTest {
                 new ClientStep(LEASE_ENDS.minusSeconds(2), new Action.Subscribe(reader, "a/+", 1, List.of())),
                 new ClientStep(LEASE_ENDS.plusMillis(800), new Action.Publish(writer, Content.of("a/x", 1))));
 
-        Outcome outcome = Run.of(new Plan<>(1, variant, steps));
+        Outcome outcome = Run.of(new Plan<>(1, Variant.plain(), steps));
 
         assertThat(outcome.findings()).isEmpty();
         assertThat(count(outcome, "mqtt_store_route_requests")).isOne();
     }
 
     @Test
-    void aDisconnectDiscardsTheWillInEarlierFormatsIfTheGatewaysAreApart() {
+    void aDisconnectDiscardsTheWillIfTheGatewaysAreApart() {
         Profile device = new Profile("device", Profile.Protocol.MQTT5, 0, Profile.LASTING, 10, 20, 1, 0);
         Duration leaves = FAULT_AT.plusSeconds(1);
 
         Outcome outcome = run(
-                compatibleWith("9dc8cae3"),
                 device,
                 new NetworkFault(
                         FAULT_AT,
@@ -303,7 +299,7 @@ final class HandoverTest {
     /** If all gateways lose their leases, the will returns to the first that joins. */
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void aWaitingWillIsPublishedOnceInEarlierFormatsAfterALostLease(int cutOff) {
+    void aWaitingWillIsPublishedOnceAfterALostLease(int cutOff) {
         Profile device = new Profile("device", Profile.Protocol.MQTT5, 0, 0, 10, 20, 1, 0);
         NetworkFault.How cut = NetworkFault.How.PARTITION;
         List<Step> story = new ArrayList<>();
@@ -321,19 +317,17 @@ final class HandoverTest {
             }
         }
 
-        Outcome outcome = run(compatibleWith("9dc8cae3"), device, story.toArray(Step[]::new));
+        Outcome outcome = run(device, story.toArray(Step[]::new));
 
         assertThat(outcome.findings()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"none", "9dc8cae3"})
-    void aDisconnectThatWaitsDiscardsTheWillBeforeItsGatewayCrashes(String release) {
+    @Test
+    void aDisconnectThatWaitsDiscardsTheWillBeforeItsGatewayCrashes() {
         Profile device = new Profile("device", Profile.Protocol.MQTT5, 0, Profile.LASTING, 10, 20, 1, 0);
         Duration leaves = FAULT_AT.plusSeconds(1);
 
         Outcome outcome = run(
-                compatibleWith(release),
                 device,
                 // The DISCONNECT waits for a SUBACK, and that for the lease of this gateway.
                 new ServerFault(FAULT_AT, Target.gateway(2), ServerFault.How.CRASH, THREE_LEASES),
@@ -445,10 +439,6 @@ final class HandoverTest {
                 new ClientStep(FAULT_AT.plusMillis(2), new Action.Publish(WRITER, Content.of("a/z", 1))));
 
         assertThat(outcome.findings()).isEmpty();
-    }
-
-    private static Variant compatibleWith(String release) {
-        return new Variant(Variant.plain().brokers(), new TreeMap<>(Map.of("compatibleWith", release)));
     }
 
     @ParameterizedTest

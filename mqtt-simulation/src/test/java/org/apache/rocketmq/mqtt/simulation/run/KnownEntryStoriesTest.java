@@ -189,15 +189,6 @@ final class KnownEntryStoriesTest {
         assertNothingIsExcused();
     }
 
-    @Test
-    void sessionsOfFormat4KnowNoEntry() {
-        keys.put("compatibleWith", "2.0.0");
-        leaveUntil(RETURN);
-        publishToAll(ABSENT);
-
-        assertNothingIsExcused();
-    }
-
     private static Profile device(int number) {
         return Profile.of("device" + number, Profile.Protocol.MQTT5, 0, Profile.LASTING);
     }

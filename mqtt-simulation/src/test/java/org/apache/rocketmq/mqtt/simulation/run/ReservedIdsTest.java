@@ -224,14 +224,6 @@ final class ReservedIdsTest {
                 .isEmpty();
     }
 
-    @Test
-    void aMessageIsRecordedFirstDuringAnUpgrade() {
-        start(Variant.plain().with("compatibleWith", "2.0.0"));
-        cutOff();
-
-        assertThat(publish(writer, NEXT).deliveries).isEmpty();
-    }
-
     private static Profile writerAt(int gateway) {
         return Profile.of("writer", Protocol.MQTT5, gateway, 0);
     }
