@@ -21,15 +21,9 @@
 
   <!-- The MQTT side: a line that touches a Netty type lives here. -->
   <subpackage name="cs">
-    <disallow class="org.apache.rocketmq.mqtt.common.port.internal.Feature"/>
     <allow pkg="org.apache.rocketmq.mqtt.common"/>
     <allow pkg="org.apache.rocketmq.mqtt.cs"/>
     <allow pkg="io.netty"/>
-
-    <!-- The only package of the protocols that knows the formats of earlier releases. -->
-    <subpackage name="compat">
-      <allow class="org.apache.rocketmq.mqtt.common.port.internal.Feature"/>
-    </subpackage>
 
     <subpackage name="memory">
       <allow pkg="com.github.benmanes.caffeine.cache"/>
@@ -58,7 +52,6 @@
 
   <!-- A second protocol on the connections, groups and publishing of cs. -->
   <subpackage name="amqp">
-    <disallow class="org.apache.rocketmq.mqtt.common.port.internal.Feature"/>
     <allow pkg="org.apache.rocketmq.mqtt.common"/>
     <allow pkg="org.apache.rocketmq.mqtt.cs"/>
     <allow pkg="org.apache.rocketmq.mqtt.amqp"/>

@@ -202,7 +202,7 @@ public final class FakePorts {
     }
 
     public MessageCache newCache() {
-        return new MessageCache(ports().queues(), DevicePorts.NONE.replays(), metadata, () -> true, meters);
+        return new MessageCache(ports().queues(), DevicePorts.NONE.replays(), metadata, meters);
     }
 
     public Ports ports() {

@@ -116,7 +116,11 @@ final class Arguments {
         }
     }
 
-    /** Checks all arguments of a consumer. */
+    /** Refuses unknown and invalid arguments of a consumer. */
+    static void check(AMQImpl.Basic.Consume consume) {
+        int _ = priorityOf(consume);
+    }
+
     static int priorityOf(AMQImpl.Basic.Consume consume) {
         Map<String, Object> arguments = Objects.requireNonNullElse(consume.getArguments(), Map.of());
         allowOnly(Set.of(PRIORITY), arguments);

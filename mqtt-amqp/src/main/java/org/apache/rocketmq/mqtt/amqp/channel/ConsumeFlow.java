@@ -85,9 +85,7 @@ final class ConsumeFlow {
     }
 
     CompletionStage<?> consume(Basic.Consume method, String queue) {
-        if (Arguments.priorityOf(method) != 0) {
-            queues.requirePolicies("priorities of consumers");
-        }
+        Arguments.check(method);
         if (method.getNoLocal()) {
             throw ReplyCode.NOT_IMPLEMENTED.because("no_local=true (expected: false; RabbitMQ ignores this flag)");
         } else if (consumers.containsKey(method.getConsumerTag())) {

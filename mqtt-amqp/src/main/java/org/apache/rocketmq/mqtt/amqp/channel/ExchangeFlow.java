@@ -17,7 +17,6 @@ import org.apache.rocketmq.mqtt.amqp.topology.Topology;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
-import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 
 /** Answers the methods of the class {@code exchange}. */
 record ExchangeFlow(Queues queues, ChannelOutput output) {
@@ -27,12 +26,6 @@ record ExchangeFlow(Queues queues, ChannelOutput output) {
     private static void refuseReserved(String name) {
         if (Names.isReserved(name)) {
             throw ReplyCode.ACCESS_REFUSED.because("exchange name '" + name + "' contains reserved prefix 'amq.*'");
-        }
-    }
-
-    private void requireConditions(String what) {
-        if (!queues.exchanges.hasConditions()) {
-            throw ReplyCode.PRECONDITION_FAILED.because(what + " " + UsableFeatures.NOT_YET);
         }
     }
 
@@ -93,11 +86,8 @@ record ExchangeFlow(Queues queues, ChannelOutput output) {
 
     private CompletionStage<Map<String, Long>> create(Topology topology, String name, Exchange wanted) {
         refuseReserved(name);
-        if (!wanted.isBasic()) {
-            requireConditions("an exchange with " + wanted + " is");
-        }
         queues.access.declareExchange(name);
-        Map<String, Long> change = topology.declare(name, wanted, queues.exchanges.hasConditions());
+        Map<String, Long> change = topology.declare(name, wanted);
         if (wanted.alternate() != null) {
             queues.access.link(new Binding(name, wanted.alternate(), new Binding.Unrouted()));
         }
@@ -137,7 +127,6 @@ record ExchangeFlow(Queues queues, ChannelOutput output) {
     CompletionStage<?> bind(AMQImpl.Exchange.Bind method) {
         String source = Names.ofExchange(method.getSource());
         String destination = Names.ofExchange(method.getDestination());
-        requireConditions("bindings between exchanges are");
         return queues.topology
                 .change(topology -> {
                     topology.require(destination);

@@ -7,8 +7,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
-import org.apache.rocketmq.mqtt.amqp.compat.EarlierBindings;
-import org.apache.rocketmq.mqtt.amqp.topology.Exchanges;
 import org.apache.rocketmq.mqtt.amqp.topology.Topology;
 import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
 import org.apache.rocketmq.mqtt.common.internal.queue.BindingGraph;
@@ -24,11 +22,10 @@ import org.jspecify.annotations.Nullable;
  * one of the two sees the other. Publishers count on a new binding only after that, with a second write. Event loop only;
  * stages complete there.
  */
-record QueueBindings(Queues queues, Exchanges exchanges) {
+record QueueBindings(Queues queues) {
 
     CompletionStage<Void> bind(Topology topology, String name, Binding asked) {
-        Binding binding =
-                exchanges.hasConditions() ? queues.access.limited(asked) : EarlierBindings.filterOf(topology, asked);
+        Binding binding = queues.access.limited(asked);
         BindingGraph.filtersOf(topology.waysTo(List.of(binding))).forEach(queues.access::bind);
         return queues.require(name)
                 .thenCompose(found -> change(name, found, ways -> with(binding, ways)))
@@ -45,7 +42,7 @@ record QueueBindings(Queues queues, Exchanges exchanges) {
         if (isPresent && added.condition() instanceof Binding.Topics) {
             return ways;
         }
-        boolean isFirstWrite = !isPresent && added.mattersToPublishers() && exchanges.hasConditions();
+        boolean isFirstWrite = !isPresent && added.mattersToPublishers();
         return Stream.concat(
                         without(added, ways).stream(),
                         Stream.of(added.widenedBy(ways).changing(isFirstWrite)))
@@ -91,21 +88,17 @@ record QueueBindings(Queues queues, Exchanges exchanges) {
         List<Binding> ways = seen.definition().ways();
         return queues.latestTopology().thenCompose(topology -> {
             QueueRequest.Rebind request = QueueRequest.Rebind.of(ways, topology.waysTo(edit.apply(ways)));
-            boolean hasConditions =
-                    exchanges.hasConditions() || !seen.definition().periods().isEmpty();
-            if (request.isEmpty() && (isCheck || !hasConditions)) {
+            if (request.isEmpty() && isCheck) {
                 return CompletableFuture.completedStage(true);
             }
             // An empty request waits for an equal one of another client, which the gateways may not know yet.
-            return queues.member(name)
-                    .ask(hasConditions ? request : EarlierBindings.firstStepOf(request, queues.tenant))
-                    .thenCompose(answer -> {
-                        if (answer.result() == Result.OVER_LIMIT) {
-                            throw ReplyCode.PRECONDITION_FAILED.because("too many bindings of queue '" + name
-                                    + "' (expected: wildcards, or a higher maxSubscriptionsPerClient)");
-                        }
-                        return change(name, answer.status(), edit, answer.result() != Result.CHANGED);
-                    });
+            return queues.member(name).ask(request).thenCompose(answer -> {
+                if (answer.result() == Result.OVER_LIMIT) {
+                    throw ReplyCode.PRECONDITION_FAILED.because("too many bindings of queue '" + name
+                            + "' (expected: wildcards, or a higher maxSubscriptionsPerClient)");
+                }
+                return change(name, answer.status(), edit, answer.result() != Result.CHANGED);
+            });
         });
     }
 }

@@ -29,7 +29,6 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
-import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer.Result;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
@@ -62,7 +61,7 @@ public final class Queues {
         this.exchanges = services.exchanges().of(tenant);
         this.open = new OpenQueues(session);
         this.access = new Access(session.permissions(), session.client().person(), tenant);
-        this.bindings = new QueueBindings(this, exchanges);
+        this.bindings = new QueueBindings(this);
         this.topology = new TopologyChanges(this);
     }
 
@@ -181,9 +180,6 @@ public final class Queues {
 
     /** @param mayCreate false for a reserved name */
     CompletionStage<Status> declare(String name, QueueSettings declared, boolean mayCreate) {
-        if (!declared.policy().equals(QueuePolicy.NONE)) {
-            requirePolicies("queue arguments other than x-expires and x-message-ttl");
-        }
         Person person = access.person();
         // The stamp is left out, since the dead letters of a queue do not end with a change of the password.
         QueueSettings wanted =
@@ -220,12 +216,6 @@ public final class Queues {
         String key = target == null ? null : target.routingKey();
         if (target != null && key != null) {
             access.publishLocal(AmqpException.checked(() -> Addresses.topicOf(target.exchange(), key)));
-        }
-    }
-
-    void requirePolicies(String what) {
-        if (!session.formats().hasQueuePolicies()) {
-            throw ReplyCode.PRECONDITION_FAILED.because(what + " are " + UsableFeatures.NOT_YET);
         }
     }
 

@@ -70,9 +70,4 @@ public record RoutingKeys(List<String> keys, List<TopicName> copies) {
         }
         return topic;
     }
-
-    /** Whether gateways of earlier releases would deliver the message correctly without these keys. */
-    public boolean areOptional(TopicName topic) {
-        return copies.isEmpty() && keys.stream().allMatch(topic.value()::equals);
-    }
 }

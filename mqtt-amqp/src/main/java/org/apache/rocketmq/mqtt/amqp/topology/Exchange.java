@@ -60,11 +60,6 @@ public record Exchange(
         return type == Type.DIRECT || type == Type.TOPIC;
     }
 
-    /** Whether release 9dc8cae3 knows such exchanges. */
-    public boolean isBasic() {
-        return usesKeys() && !isInternal && alternate == null;
-    }
-
     @Override
     public String toString() {
         return "type=" + type + " durable=" + isDurable + " auto_delete=" + isAutoDelete

@@ -35,7 +35,6 @@ import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +48,7 @@ public final class Exchanges {
 
     private static final String NOTICE = "$queue-mark/exchanges/";
 
-    /** Gateways of earlier releases add no such route, and one without a lease can miss it. */
+    /** The copy is read again after this time, because a gateway without a lease can miss the route of a change. */
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The other requests to a queue wait as long as it waits for publishers. */
@@ -74,16 +73,15 @@ public final class Exchanges {
     private final AtomicLong refreshedAt;
     private final AtomicBoolean hasReadFailed = new AtomicBoolean();
     private final AtomicBoolean hasBegunListing = new AtomicBoolean();
-    private final AtomicReference<Copy> copy = new AtomicReference<>(new Copy(new Topology(Map.of()), 0, -1, false));
+    private final AtomicReference<Copy> copy = new AtomicReference<>(new Copy(new Topology(Map.of()), 0, -1));
     private final AtomicReference<CompletionStage<?>> lastChange =
             new AtomicReference<>(CompletableFuture.completedStage(null));
 
     /**
      * @param read the number of the read
      * @param notices how many had arrived when it began
-     * @param isVersioned false if gateways of earlier releases may change exchanges and leave the version
      */
-    private record Copy(Topology topology, long read, long notices, boolean isVersioned) {}
+    private record Copy(Topology topology, long read, long notices) {}
 
     Exchanges(Tenant tenant, Host host, Bookmarks bookmarks, PeerSends peers, Router router) {
         this.tenant = tenant;
@@ -105,14 +103,9 @@ public final class Exchanges {
         Future<?> _ = host.after(Duration.ZERO, this::refresh);
     }
 
-    /** Whether all gateways know conditions of bindings, and exchanges that are not {@link Exchange#isBasic}. */
-    public boolean hasConditions() {
-        return new UsableFeatures(nodes).hasConditions();
-    }
-
     /** True at most once, because the caller then reads all queues. */
     public boolean beginListingOfDirect() {
-        return hasConditions() && !hasBegunListing.getAndSet(true);
+        return !hasBegunListing.getAndSet(true);
     }
 
     void refresh() {
@@ -127,9 +120,8 @@ public final class Exchanges {
     public CompletionStage<Topology> latest() {
         long read = reads.incrementAndGet();
         long noticed = notices.get();
-        boolean isVersioned = hasConditions();
         Copy before = Objects.requireNonNull(copy.get());
-        CompletionStage<Boolean> isSame = before.isVersioned
+        CompletionStage<Boolean> isSame = before.read > 0
                 ? load(Topology.VERSION)
                         .thenApply(found ->
                                 found.getOrDefault(Topology.VERSION, -1L) == before.topology.valueOf(Topology.VERSION))
@@ -138,7 +130,7 @@ public final class Exchanges {
                         ? CompletableFuture.completedStage(before.topology)
                         : load(Topology.PREFIX).thenApply(Topology::new))
                 .thenApply(topology -> {
-                    Copy next = new Copy(topology, read, noticed, isVersioned);
+                    Copy next = new Copy(topology, read, noticed);
                     copy.updateAndGet(present -> present != null && present.read > read ? present : next);
                     return topology;
                 })

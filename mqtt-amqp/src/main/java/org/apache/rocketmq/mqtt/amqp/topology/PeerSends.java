@@ -30,7 +30,7 @@ final class PeerSends {
     private static final String REQUEST = "$queue-mark/finish/";
     private static final String ANSWER = "$queue-mark/finished/";
 
-    /** A gateway that stops meanwhile does not answer, nor does one of an earlier release. */
+    /** A gateway that stops meanwhile does not answer. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private final Host host;

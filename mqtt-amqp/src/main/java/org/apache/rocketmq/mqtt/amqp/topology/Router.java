@@ -23,7 +23,6 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
-import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,18 +50,12 @@ record Router(RouteTable routes, Nodes nodes, ListedBindings listed) {
         Exchange exchange = topology.require(sent.exchange());
         String origin = ExchangeTopics.exchangeOf(message.topic().value());
         RoutingKeys keys = RoutingKeys.of(sent, message.topic());
-        RoutingNote note = RoutingNote.NONE;
-        if (new UsableFeatures(nodes).hasConditions()) {
-            boolean needsHeaders = !origin.isEmpty() && (!isCurrent || topology.comparesHeaders(origin));
-            note = new RoutingNote(
-                    keys.keys(),
-                    keys.copies(),
-                    List.of(),
-                    needsHeaders ? HeaderValues.beyondUserProperties(sent.properties()) : Map.of());
-        } else if (!keys.areOptional(message.topic())) {
-            throw new IllegalArgumentException(
-                    "CC, BCC and keys that MQTT cannot express are " + UsableFeatures.NOT_YET);
-        }
+        boolean needsHeaders = !origin.isEmpty() && (!isCurrent || topology.comparesHeaders(origin));
+        RoutingNote note = new RoutingNote(
+                keys.keys(),
+                keys.copies(),
+                List.of(),
+                needsHeaders ? HeaderValues.beyondUserProperties(sent.properties()) : Map.of());
         // RocketMQ keeps the messages of devices for its own consumers, and a gateway without a lease may lack
         // bindings.
         boolean needsAnswer = isMandatory && !origin.equals(Addresses.TOPIC_EXCHANGE) && nodes.isLeaseSure();

@@ -48,7 +48,7 @@ public final class Topology {
     private static final long NEW_LINK = 0;
     private static final long FOLLOWED_LINK = 1;
 
-    /** This bit is set if all queues of the exchange store their bindings as periods. Earlier releases do not. */
+    /** This bit is set if all queues of the exchange store their bindings as periods. Stored exchanges of format 3 lack it. */
     private static final long LISTED = 32;
 
     private static final int MOST_EXCHANGES = 1_000;
@@ -214,13 +214,12 @@ public final class Topology {
         return ways;
     }
 
-    /** @param isListed false while gateways of earlier releases may bind queues to it */
-    public Map<String, Long> declare(String name, Exchange exchange, boolean isListed) {
+    public Map<String, Long> declare(String name, Exchange exchange) {
         if (exchanges.size() - BUILT_IN.size() >= MOST_EXCHANGES) {
             throw ReplyCode.PRECONDITION_FAILED.because(
                     "too many exchanges (expected: at most " + MOST_EXCHANGES + ")");
         }
-        Map<String, Long> change = new HashMap<>(Map.of(bookmarkOf(name), exchange.stored() | (isListed ? LISTED : 0)));
+        Map<String, Long> change = new HashMap<>(Map.of(bookmarkOf(name), exchange.stored() | LISTED));
         if (exchange.alternate() != null) {
             change.putAll(link(new Binding(name, exchange.alternate(), new Binding.Unrouted())));
         } else if (byDestination.containsKey(name)) { // it is the alternate of another exchange

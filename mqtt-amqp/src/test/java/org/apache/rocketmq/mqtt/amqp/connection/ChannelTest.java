@@ -10,13 +10,11 @@ import static org.awaitility.Awaitility.await;
 import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.impl.AMQImpl.Basic;
 import com.rabbitmq.client.impl.AMQImpl.Channel;
-import com.rabbitmq.client.impl.AMQImpl.Queue;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.amqp.codec.Frames;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.junit.jupiter.api.Test;
 
@@ -71,19 +69,6 @@ final class ChannelTest extends WireTestBase {
         client.send(1, new Basic.Consume(0, "q", "other", true, false, false, false, Map.of()));
 
         client.expect("connection.close 540");
-    }
-
-    @Test
-    void refusesNewArgumentsOfQueuesAndConsumersDuringAnUpgrade() {
-        gateway.fakes.cluster.join("earlier", Feature.compatibleWith("9dc8cae3"));
-        gateway.connect().consume(1);
-
-        gateway.connect()
-                .send(1, new Queue.Declare(0, "short", false, true, false, false, false, Map.of("x-max-length", 1)))
-                .expect("channel.close 406");
-        gateway.connect()
-                .send(1, new Basic.Consume(0, "q", "c", false, false, false, false, Map.of("x-priority", 1)))
-                .expect("channel.close 406");
     }
 
     @Test

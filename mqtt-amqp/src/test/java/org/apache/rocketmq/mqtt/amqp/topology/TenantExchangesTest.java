@@ -47,8 +47,7 @@ final class TenantExchangesTest {
 
     private static void declareLogs(Exchanges exchanges) throws Exception {
         Topology read = finish(exchanges.latest());
-        assertThat(finish(exchanges.save(read, read.declare("logs", LOGS, false))))
-                .isTrue();
+        assertThat(finish(exchanges.save(read, read.declare("logs", LOGS)))).isTrue();
         finish(exchanges.announce());
     }
 

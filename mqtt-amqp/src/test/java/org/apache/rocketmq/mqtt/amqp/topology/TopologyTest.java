@@ -15,14 +15,14 @@ class TopologyTest {
     private final Topology empty = new Topology(Map.of());
 
     @Test
-    void readsAndWritesTheExchangesOfRelease9dc8cae3() {
+    void readsStoredExchangesThatAreNotListed() {
         Exchange logs = new Exchange(Exchange.Type.TOPIC, true, false, false, null);
         Topology stored = new Topology(Map.of("amqp/exchange/logs", 3L, "amqp/exchange/a/b", 4L));
 
         assertThat(stored.find("logs")).isEqualTo(logs);
         assertThat(stored.find("a/b")).isEqualTo(new Exchange(Exchange.Type.DIRECT, false, true, false, null));
         assertThat(stored.isListed("logs")).isFalse();
-        assertThat(empty.declare("logs", logs, false)).isEqualTo(Map.of("amqp/exchange/logs", 3L));
+        assertThat(empty.declare("logs", logs)).isEqualTo(Map.of("amqp/exchange/logs", 35L));
     }
 
     @Test
@@ -41,7 +41,7 @@ class TopologyTest {
     @Test
     void publishersFindAnExchangeOnlyAfterTheQueuesOfItsAlternate() {
         Exchange exchange = new Exchange(Exchange.Type.DIRECT, true, false, false, "amq.fanout");
-        Topology pending = empty.with(empty.declare("orders", exchange, true));
+        Topology pending = empty.with(empty.declare("orders", exchange));
 
         assertThat(pending.isOpen("orders")).isFalse();
         assertThat(pending.with(pending.settle()).isOpen("orders")).isTrue();

@@ -91,12 +91,7 @@ public class DispatchBenchmark extends MicroBenchmark {
                 store,
                 store,
                 new InMemoryMetadata(routes),
-                new MessageCache(
-                        store,
-                        DevicePorts.NONE.replays(),
-                        new InMemoryMetadata(routes),
-                        () -> true,
-                        new CountingMeters()),
+                new MessageCache(store, DevicePorts.NONE.replays(), new InMemoryMetadata(routes), new CountingMeters()),
                 Tracer.NONE,
                 new DeliveryMeters(Host.system(), new CountingMeters()),
                 loop.eventLoop());

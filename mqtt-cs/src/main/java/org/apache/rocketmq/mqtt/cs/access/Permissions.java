@@ -85,13 +85,6 @@ public final class Permissions {
         DELETE
     }
 
-    /** @deprecated use the constructor that takes a host */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public Permissions(ClientLimits limits, Authorizer authorizer, ClientEvents clientEvents, Meters meters) {
-        this(Host.system(), limits, authorizer, ReplyProofs.local(), clientEvents, meters);
-    }
-
     @SuppressWarnings("ReferenceEquality") // the same object is meant
     public Permissions(
             Host host,

@@ -25,7 +25,6 @@ import org.apache.rocketmq.mqtt.cs.Opening;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
-import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters.Result;
 import org.apache.rocketmq.mqtt.cs.guard.RejectReason;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
@@ -190,9 +189,6 @@ public final class ServiceLogin {
             return;
         } else if (!node.expectsMetadata()) {
             unavailable("no contact with the metadata", null, then);
-            return;
-        } else if (!UsableFeatures.of(node.ports()).hasNamedQueues()) {
-            unavailable(client.protocol() + " is " + UsableFeatures.NOT_YET, null, then);
             return;
         }
 

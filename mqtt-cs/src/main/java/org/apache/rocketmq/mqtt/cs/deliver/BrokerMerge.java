@@ -218,9 +218,6 @@ final class BrokerMerge extends QueueDelivery.Merge {
             StoredMessage next = chooseNext();
             QueueDelivery source = earliest;
             QueueDelivery.Result result = next == null || source == null ? null : source.deliver(next);
-            if (result == QueueDelivery.Result.LEFT_TO_OVERLAP) {
-                continue;
-            }
             if (result == QueueDelivery.Result.SENT
                     || result == QueueDelivery.Result.SKIPPED
                     || result == QueueDelivery.Result.WITHHELD) {
@@ -485,8 +482,7 @@ final class BrokerMerge extends QueueDelivery.Merge {
         return earliest == null || earliest.seekNextPosition() >= position;
     }
 
-    @Override
-    void setEarliest(QueueDelivery queue) {
+    private void setEarliest(QueueDelivery queue) {
         QueueDelivery before = earliest;
         earliest = queue;
         byPosition.update(queue.entry, Cursor.NONE);

@@ -50,13 +50,6 @@ public final class DeliveryMeters {
     private final List<Counter> delivered;
     private final Map<Omission, Counter> omitted = new EnumMap<>(Omission.class);
 
-    /** @deprecated use the constructor that takes a host */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public DeliveryMeters(Meters meters) {
-        this(Host.system(), meters);
-    }
-
     public DeliveryMeters(Host host, Meters meters) {
         this.orderGivenUpLog = LogThrottle.everyTenSeconds(host::nanos);
         replayed = meters.counter("mqtt_replayed");

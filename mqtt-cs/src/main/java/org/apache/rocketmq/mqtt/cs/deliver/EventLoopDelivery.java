@@ -94,14 +94,6 @@ public final class EventLoopDelivery {
             MessageCache cache,
             LeaseRenewals lease) {}
 
-    /** @deprecated use the constructor that takes a host */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public EventLoopDelivery(
-            ConnectSettings settings, Stores stores, Tracer tracer, DeliveryMeters meters, EventExecutor executor) {
-        this(Host.system(), settings, stores, BacklogLimits.NONE, tracer, meters, executor);
-    }
-
     /** @param meters shared by all event loops */
     public EventLoopDelivery(
             Host host,

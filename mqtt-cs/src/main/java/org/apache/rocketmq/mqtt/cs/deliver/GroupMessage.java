@@ -2,8 +2,6 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.time.InstantSource;
-import java.util.Objects;
-import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -52,13 +50,6 @@ public record GroupMessage(
         return content.head();
     }
 
-    /** @deprecated use {@link #content}: this method fails while the payload is evicted */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public Message message() {
-        return Objects.requireNonNull(content.get(), "the payload is evicted");
-    }
-
     public GroupMessage with(CachedMessage other) {
         return new GroupMessage(
                 group, packetId, qos, source, other, expiresAtMillis, isRedelivered, storedAtMillis, returns);
@@ -69,13 +60,6 @@ public record GroupMessage(
                 group, packetId, qos, source, content, expiresAtMillis, true, storedAtMillis, returnsNow);
     }
 
-    /** @deprecated use {@link #redelivered(int)} */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public GroupMessage redelivered() {
-        return redelivered(returns);
-    }
-
     /** Whether it has also used up the time in which a short-lived message may reach a member that was waiting for it. */
     public boolean isTooLate(InstantSource clock) {
         return Expiry.hasPassed(Expiry.whileConnected(expiresAtMillis, storedAtMillis), clock);
@@ -83,13 +67,6 @@ public record GroupMessage(
 
     public boolean hasExpired(InstantSource clock) {
         return Expiry.hasPassed(expiresAtMillis, clock);
-    }
-
-    /** @deprecated use {@link #hasExpired(InstantSource)} */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public boolean hasExpired() {
-        return hasExpired(Host.system());
     }
 
     /** Moves the message from the group's session to that of a member. */

@@ -247,8 +247,7 @@ final class InflightWindow {
 
     /** Writes a PUBREL that answers no PUBREC of this connection. */
     private void repeatRelease(int packetId) {
-        // Only then can the session give up a PUBREL. A gateway of an earlier release would not know the stored fields
-        // (RepeatedReleasesTest#nothingIsStoredThatAnEarlierReleaseDoesNotKnow).
+        // Only a stored session can give up a PUBREL.
         if (mayRetire) {
             releases().sent(packetId);
         }

@@ -83,8 +83,6 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
          * subscription, or for the {@link BacklogTrimmer}.
          */
         DELAYED,
-        /** Another queue has yet to read the same message, and has become the earliest one. */
-        LEFT_TO_OVERLAP,
         WINDOW_FULL
     }
 
@@ -114,8 +112,6 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
         /** A queue has skipped messages, so the others do not wait for it in vain. */
         abstract void advanced();
-
-        abstract void setEarliest(QueueDelivery queue);
 
         /** The other queues that have a message too, if the receiver is sent one copy for all [MQTT-3.3.5-1]. */
         abstract List<QueueDelivery> overlapping(QueueDelivery queue, StoredMessage message);
@@ -552,14 +548,6 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (qos != Qos.AT_MOST_ONCE && merge.room() == 0) {
             return Result.WINDOW_FULL;
         }
-        // Overlapping queues must have read the message before it is sent: see storesOnlyPositions
-        // (OrderAcrossQueuesTest#formerFormatsStoreThePositionsOfAllOverlappingFiltersBeforeAMessageOfQos2).
-        boolean passesTogether = qos == Qos.EXACTLY_ONCE && !others.isEmpty() && storesOnlyPositions();
-        QueueDelivery unread = passesTogether ? firstWithout(next, others) : null;
-        if (unread != null) {
-            merge.setEarliest(unread);
-            return Result.LEFT_TO_OVERLAP;
-        }
         boolean mustWait = window.mustWaitAhead(qos, queue());
         // No window limits messages of QoS 0, so a whole backlog would gather in memory behind one message that is
         // recorded ahead (QueueDeliveryTest#atMostOneWindowOfQos0WaitsBehindAMessageThatIsRecordedAhead).
@@ -587,11 +575,6 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             // would get it again from there
             // (OrderAcrossQueuesTest#storesThatAnUnreadableOverlappingFilterHasPassedAMessageOfQos2).
             overlap.onMoved();
-            if (passesTogether) {
-                // The write has only positions, so the position must be behind the message
-                // (QueueDeliveryTest#formerFormatsMoveTheOverlappingQueueBeforeTheRecordOfQos2).
-                overlap.passSent();
-            }
         }
         send(next, qos, others, mustWait);
         return Result.SENT;
@@ -652,33 +635,6 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             trimmer.close();
             trimmer = null;
         }
-    }
-
-    /**
-     * With {@code compatibleWith=d44a9946}, a session stores only the positions of its queues, and not what it has sent
-     * ahead of them. Say that filter A sends a message of QoS 2, and filter B has not read it yet. The next connection
-     * would get it again from B [MQTT-4.3.3-1]. So all queues with that message must pass it in the same write.
-     */
-    private boolean storesOnlyPositions() {
-        return context.writer.isStored() && !context.loop.sessions.storesSentAhead();
-    }
-
-    /**
-     * The first overlapping queue that has yet to read a message; null if there is none. A paused queue is left out,
-     * because the message would wait for the whole pause.
-     * See {@code QueueDeliveryTest#formerFormatsDoNotWaitForAnOverlappingQueueThatIsPaused}. So is a queue that has
-     * passed the message or does not expect it: the merge would turn from one queue to the other for ever.
-     * See {@code QueueDeliveryTest#formerFormatsDoNotWaitForAnOverlappingQueueThatExpectsNoMessage}.
-     */
-    private static @Nullable QueueDelivery firstWithout(StoredMessage next, List<QueueDelivery> others) {
-        for (QueueDelivery overlap : others) {
-            if (!overlap.subscription.isPaused()
-                    && overlap.seekNext() == null
-                    && overlap.seekNextPosition() <= next.commitLogOffset()) {
-                return overlap;
-            }
-        }
-        return null;
     }
 
     /** Passes the result of the last {@link #seekNext}, also for the next connection. */

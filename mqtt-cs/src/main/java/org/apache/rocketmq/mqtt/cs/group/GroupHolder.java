@@ -149,7 +149,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
             return;
         }
         isAsking = true;
-        long upTo = loop.nanoTime() - loop.formats().silentSearchNanos();
+        long upTo = loop.nanoTime();
         CompletionStage<Void> _ = peers.haveReported(name)
                 .thenAccept(haveAll -> run(() -> {
                     isAsking = false;

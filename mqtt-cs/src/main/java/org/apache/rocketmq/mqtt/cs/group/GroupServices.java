@@ -7,7 +7,6 @@ import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
-import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.CommitTimer;
 
@@ -28,10 +27,6 @@ public record GroupServices(
 
     public Host host() {
         return delivery.host();
-    }
-
-    UsableFeatures formats() {
-        return UsableFeatures.of(ports);
     }
 
     long nanoTime() {

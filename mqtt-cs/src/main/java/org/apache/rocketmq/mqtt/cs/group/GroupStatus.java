@@ -26,28 +26,6 @@ public record GroupStatus(
     /** The rates follow a change within about so many seconds. */
     private static final int SMOOTHING = 10;
 
-    /** @deprecated use the constructor that takes an estimate */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public GroupStatus(
-            GroupName name,
-            int members,
-            int unfinished,
-            long backlog,
-            long oldestMillis,
-            double arrivingPerSecond,
-            double finishedPerSecond) {
-        this(
-                name,
-                members,
-                unfinished,
-                backlog,
-                Count.exactly(backlog),
-                oldestMillis,
-                arrivingPerSecond,
-                finishedPerSecond);
-    }
-
     /** The number of {@link #waiting} messages, or its known bound. */
     public long backlog() {
         return waiting.value();

@@ -43,13 +43,6 @@ public final class OverloadMonitor {
 
     private long beganAt;
 
-    /** @deprecated use the constructor that takes a host */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public OverloadMonitor(OverloadSettings settings, Meters meters) {
-        this(Host.system(), settings, meters);
-    }
-
     public OverloadMonitor(Host host, OverloadSettings settings, Meters meters) {
         this.host = host;
         this.settings = settings;

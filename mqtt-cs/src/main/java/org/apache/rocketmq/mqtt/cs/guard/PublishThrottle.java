@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owns the timers of the paused clients. Event loop only.
  */
-public final class PublishThrottle implements Runnable {
+public final class PublishThrottle {
     /** Half the keep-alive then has 32 reads of up to 64 KiB. */
     private static final int PAUSES_PER_KEEP_ALIVE = 64;
 
@@ -59,18 +59,6 @@ public final class PublishThrottle implements Runnable {
             paused.put(client, loop.schedule(() -> release(client), pause, TimeUnit.NANOSECONDS));
         }
     }
-
-    /** @deprecated use {@link #published(InboundFlow, int)} */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public void published(InboundFlow client) {
-        published(client, 0);
-    }
-
-    /** @deprecated does nothing, because each paused client has its own timer */
-    @Deprecated
-    @Override
-    public void run() {}
 
     private void release(InboundFlow client) {
         Future<?> timer = paused.remove(client);

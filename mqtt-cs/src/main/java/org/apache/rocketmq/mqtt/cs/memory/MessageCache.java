@@ -34,7 +34,6 @@ public final class MessageCache {
     private final LightQueues queues;
     private final Replays replays;
     private final RetainedStore retained;
-    private final BooleanSupplier mayStoreReferences;
     private final Meters.Counter rereads;
 
     /** The large payloads that have holders, by their fingerprints. */
@@ -44,17 +43,8 @@ public final class MessageCache {
     private final Cache<Payload, Long> fingerprints =
             Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
 
-    /**
-     * @param queues their budget is used, if they have one
-     * @param mayStoreReferences whether all gateways understand a {@link RetainedReference}
-     */
-    public MessageCache(
-            LightQueues queues,
-            Replays replays,
-            RetainedStore retained,
-            BooleanSupplier mayStoreReferences,
-            Meters meters) {
-        this.mayStoreReferences = mayStoreReferences;
+    /** @param queues their budget is used, if they have one */
+    public MessageCache(LightQueues queues, Replays replays, RetainedStore retained, Meters meters) {
         this.budget = MemoryBudget.of(queues, meters);
         this.queues = queues;
         this.replays = replays;
@@ -94,7 +84,7 @@ public final class MessageCache {
      * @param hasMaxAge whether the store will delete the message, which a copy would outlast
      */
     public Delivery.Held inFlight(CachedMessage cached, Message whole, boolean hasMaxAge) {
-        if (!(hasMaxAge || cached.payloadSize() > MemoryBudget.MIN_ALLOWANCE) || !mayStoreReferences.getAsBoolean()) {
+        if (!hasMaxAge && cached.payloadSize() <= MemoryBudget.MIN_ALLOWANCE) {
             return new Delivery.Held(whole);
         }
         Delivery.Held source = (Delivery.Held) cached.source;

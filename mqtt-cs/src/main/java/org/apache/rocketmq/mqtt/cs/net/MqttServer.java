@@ -96,7 +96,6 @@ public final class MqttServer implements AutoCloseable {
     private final LocalSubscriptions subscriptions;
     private final CompletableFuture<Void> writesGivenUp = new CompletableFuture<>();
 
-    private volatile boolean draining;
     final OpenChannels connections = new OpenChannels();
     private final Map<EventExecutor, EventLoopServices> loops = new LinkedHashMap<>();
     private final Map<Listener, Protocol> protocols = new LinkedHashMap<>();
@@ -357,7 +356,6 @@ public final class MqttServer implements AutoCloseable {
      */
     @Override
     public void close() {
-        draining = true;
         Resources current = resources;
         if (current == null || current.acceptor.isShuttingDown()) {
             return;
@@ -450,17 +448,5 @@ public final class MqttServer implements AutoCloseable {
 
     private long remaining(long deadline) {
         return Math.max(0, deadline - host.nanos());
-    }
-
-    /** @deprecated use {@link #close}; this method only changes the result of {@link #isDraining} */
-    @Deprecated
-    public void beginDrain() {
-        draining = true;
-    }
-
-    /** @deprecated use the page {@code /ready} */
-    @Deprecated
-    public boolean isDraining() {
-        return draining;
     }
 }

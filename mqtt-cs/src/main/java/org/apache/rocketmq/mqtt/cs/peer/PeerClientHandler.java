@@ -120,8 +120,7 @@ final class PeerClientHandler extends PeerHandler {
     }
 
     /**
-     * Only an error in an answer has no cause: see {@link GatewayException#isRemoteRefusal}. Callers take such an error
-     * as a sign that an earlier release lacks the service, which a broken connection does not show.
+     * Only an error in an answer has no cause: see {@link GatewayException#isRemoteRefusal}.
      * See {@code PeerConnectionsTest#onlyAnAnswerIsARemoteRefusal}.
      */
     private GatewayException failure(Failure reason, Category category, String detail) {

@@ -71,18 +71,6 @@ public interface SessionWriter {
      */
     void flush(Runnable onStored);
 
-    /** @deprecated use {@link #flush()} */
-    @Deprecated
-    default CompletionStage<Void> flushSoon() {
-        return flush();
-    }
-
-    /** @deprecated use {@link #flush()} */
-    @Deprecated
-    default CompletionStage<Void> flushAll() {
-        return flush();
-    }
-
     /**
      * Whether a message that was written as {@link SessionChange.Taken} belongs to this session now. To be called once,
      * when the change is stored.

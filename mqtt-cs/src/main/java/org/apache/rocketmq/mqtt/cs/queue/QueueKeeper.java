@@ -20,7 +20,6 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.cs.PortCall;
-import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
@@ -70,11 +69,7 @@ public final class QueueKeeper {
     }
 
     private void eachSecond() {
-        if (isSearching
-                || --secondsLeft > 0
-                || !UsableFeatures.of(loops.get(0).ports()).hasQueuePolicies()
-                || !nodes.isLeaseSure()
-                || isDraining.getAsBoolean()) {
+        if (isSearching || --secondsLeft > 0 || !nodes.isLeaseSure() || isDraining.getAsBoolean()) {
             return;
         }
         isSearching = true;

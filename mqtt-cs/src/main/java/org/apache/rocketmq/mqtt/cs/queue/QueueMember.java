@@ -22,11 +22,9 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Timers;
-import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
-import org.apache.rocketmq.mqtt.cs.group.Death;
 import org.apache.rocketmq.mqtt.cs.group.GroupName;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.apache.rocketmq.mqtt.cs.group.LocalGroup;
@@ -300,22 +298,13 @@ public final class QueueMember implements GroupMember {
 
     /** The client does not want the message, which becomes a dead letter. */
     public void reject(GroupMessage message) {
-        if (UsableFeatures.of(loop.ports()).hasQueuePolicies()) {
-            settle(message, true);
-        } else { // the holder may be of a release that stores no dead letters
-            bury(message, DeadLetters.reasonOf(Death.REJECTED));
-        }
+        settle(message, true);
     }
 
     /** The message has expired before the client could be sent it. */
     public void expire(GroupMessage message) {
-        if (UsableFeatures.of(loop.ports()).hasQueuePolicies()) {
-            group.returned(this, message.source(), SharedGroup.Reason.EXPIRED);
-            answered();
-        } else {
-            loop.delivery().expiredInGroup(message);
-            acknowledge(message);
-        }
+        group.returned(this, message.source(), SharedGroup.Reason.EXPIRED);
+        answered();
     }
 
     /** Moves a message to the dead letters of the queue. This member has it until then. */

@@ -6,8 +6,6 @@ import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.queue.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
@@ -27,9 +25,6 @@ public record QueueOperations(SharedGroups groups, GroupServices loop) implement
     }
 
     private CompletionStage<Optional<NamedQueues.Status>> ask(String name, QueueRequest request) {
-        if (!UsableFeatures.of(loop.ports()).hasNamedQueues()) {
-            return Stages.failed(Category.REFUSED, "queues are " + UsableFeatures.NOT_YET);
-        }
         return Stages.start(
                 () -> {
                     QueueMember member =

@@ -74,13 +74,6 @@ public final class ConnectionRegistry {
     /** Completes at the next loss of the lease. */
     private volatile CompletableFuture<Void> leaseEnd = new CompletableFuture<>();
 
-    /** @deprecated use the registry of {@link NodeServices} */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public ConnectionRegistry() {
-        this(Host.system());
-    }
-
     ConnectionRegistry(Host host) {
         this.host = host;
     }

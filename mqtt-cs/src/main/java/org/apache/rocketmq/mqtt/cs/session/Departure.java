@@ -22,7 +22,6 @@ import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
-import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMove;
 import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
 import org.apache.rocketmq.mqtt.cs.session.connection.Ticket;
@@ -154,12 +153,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
         if (step != Step.NONE) {
             return;
         }
-        // The metadata cannot park during an upgrade, and neither can the store of a plug-in.
-        // (MoveTest#staysOrIsClosedWhileTheMetadataCannotPark)
-        if (!node.sessions().canPark()) {
-            giveUp(UsableFeatures.NOT_YET);
-        } else if (!isRequired
-                && (awaitsClient() || isLarge() || !node.ports().nodes().isLeaseSure())) {
+        if (!isRequired && (awaitsClient() || isLarge() || !node.ports().nodes().isLeaseSure())) {
             // An optional move only improves the balance, so it does not begin if it would have to wait.
             // (MoveObstaclesTest#aMoveWaitsForASureLease)
             stay();

@@ -21,7 +21,6 @@ import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.codec.InboundDecoder;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
-import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 
 /**
@@ -91,21 +90,13 @@ public final class LaterConnections {
             // A gateway without a lease or a process would never answer, and the client would stay out.
             // (TakeoverTest#aSlowLoginDoesNotAskANodeWithoutALeaseForALaterConnection)
             if (ports.nodes().find(node).isPresent() && !ports.peers().hasStopped(node)) {
-                answers.add(ask(node, question));
+                answers.add(SERVICE.ask(ports.peers(), node, question));
             }
         });
         return answers.stream()
                 .reduce(
                         CompletableFuture.completedStage(false),
                         (all, one) -> all.thenCombine(one, Boolean::logicalOr));
-    }
-
-    /** A gateway of an earlier release refuses the question. Its connection then counts as older, and is taken over. */
-    private CompletionStage<Boolean> ask(String node, Question question) {
-        return SERVICE.ask(ports.peers(), node, question)
-                .exceptionallyCompose(fault -> UsableFeatures.of(ports).isUnknownQuestion(fault)
-                        ? CompletableFuture.completedStage(false)
-                        : CompletableFuture.failedStage(fault));
     }
 
     private CompletionStage<Boolean> answer(Question question) {

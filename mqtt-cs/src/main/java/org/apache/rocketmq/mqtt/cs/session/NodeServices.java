@@ -13,7 +13,6 @@ import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.access.LateChecks;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
-import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
 import org.apache.rocketmq.mqtt.cs.group.QueueGroup;
 import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
@@ -62,13 +61,6 @@ public record NodeServices(
     /** With only what MQTT itself offers. */
     public static NodeServices of(Host host, ConnectSettings settings, Ports ports) {
         return of(host, settings, ports, DevicePorts.NONE, AutoSubscriptions.NONE);
-    }
-
-    /** @deprecated use the method that takes a host */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static NodeServices of(ConnectSettings settings, Ports ports) {
-        return of(Host.system(), settings, ports);
     }
 
     public static NodeServices of(
@@ -121,12 +113,7 @@ public record NodeServices(
                 permissions,
                 meters,
                 new DeliveryMeters(host, ports.meters()),
-                new MessageCache(
-                        ports.queues(),
-                        devices.replays(),
-                        ports.retained(),
-                        UsableFeatures.of(ports)::hasRetainedReferences,
-                        ports.meters()),
+                new MessageCache(ports.queues(), devices.replays(), ports.retained(), ports.meters()),
                 registry,
                 groups,
                 takeovers,
@@ -150,10 +137,6 @@ public record NodeServices(
 
     SubscribeChecks subscribeChecks() {
         return internals.subscriptions().checks();
-    }
-
-    UsableFeatures formats() {
-        return UsableFeatures.of(ports);
     }
 
     Sessions sessions() {

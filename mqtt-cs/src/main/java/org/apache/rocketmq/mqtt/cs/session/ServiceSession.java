@@ -24,7 +24,6 @@ import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.access.ThrottleReason;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
-import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.memory.OutputScheduler;
 import org.apache.rocketmq.mqtt.cs.queue.QueueMember;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
@@ -124,10 +123,6 @@ public final class ServiceSession {
 
     public QueueMember join(String queue, QueueMember.Role role) {
         return new QueueMember(node.groups(), loop.forGroups(), queue, role);
-    }
-
-    public UsableFeatures formats() {
-        return node.formats();
     }
 
     /** Whether a gateway is this one, or is connected to it. Any thread. */

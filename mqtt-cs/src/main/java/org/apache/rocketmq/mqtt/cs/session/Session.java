@@ -141,8 +141,7 @@ final class Session {
         // Without a sure lease, the client's next connection may not have waited for this one, and may use the reserved
         // packet id for another message. (SessionTest#usesAReservedPacketIdOnlyWithASureLease)
         if (writer.isStored()) {
-            delivery.reserveIdsWhile(() ->
-                    node.formats().hasReservedIds() && node.ports().nodes().isLeaseSure());
+            delivery.reserveIdsWhile(node.ports().nodes()::isLeaseSure);
         }
         SubscriptionContext context = new SubscriptionContext(
                 connection,
@@ -501,9 +500,7 @@ final class Session {
             Set<TopicFilter> routed) {
         QueueName directQueue = node.ports().queues().peerQueueOf(client().id());
         publishes.resume(state);
-        // To give up a PUBREL, the session stores fields that a gateway of an earlier release would not understand.
-        // (RepeatedReleasesTest#nothingIsStoredThatAnEarlierReleaseDoesNotKnow)
-        if (writer.isStored() && node.formats().hasRetiredIds()) {
+        if (writer.isStored()) {
             delivery.resumeReleases(state);
         }
         delivery.resume(

@@ -380,7 +380,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     }
 
     Ticket.Login login() {
-        return Ticket.Login.of(client, node.formats().stampOf(client.person()));
+        return Ticket.Login.of(client);
     }
 
     Map<String, Integer> sentAliases() {

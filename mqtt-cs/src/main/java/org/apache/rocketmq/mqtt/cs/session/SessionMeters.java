@@ -48,13 +48,6 @@ public final class SessionMeters {
     private final Map<DisconnectReason, Counter> ends = new EnumMap<>(DisconnectReason.class);
     private final Map<Fault.Kind, Counter> faults = new EnumMap<>(Fault.Kind.class);
 
-    /** @deprecated use the constructor that takes a host */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public SessionMeters(Meters meters) {
-        this(Host.system(), meters);
-    }
-
     public SessionMeters(Host host, Meters meters) {
         this.tooLarge = LogThrottle.everyTenSeconds(host::nanos);
         this.unmoved = LogThrottle.everyTenSeconds(host::nanos);

@@ -378,26 +378,6 @@ final class OrderAcrossQueuesTest {
                 .containsEntry(fakes.store.queueOf(new TopicFilter("c/#")), Map.of("broker-0", List.of(position)));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"c/#", "c/1"})
-    void formerFormatsStoreThePositionsOfAllOverlappingFiltersBeforeAMessageOfQos2(String behind) {
-        fakes.metadata.hasFormerFormats = true;
-        List<String> both = List.of("c/#", "c/1");
-        long position = makeRoomForAMessageThatOneFilterMustFetch(both, behind);
-
-        assertThat(client.payloads()).isEmpty();
-        gateway.pass(Duration.ofSeconds(1));
-
-        assertThat(client.payloads()).containsExactly("once");
-        assertThat(both)
-                .allSatisfy(filter -> assertThat(fakes.metadata
-                                .state(new ClientId("c"))
-                                .positions()
-                                .get(fakes.store.queueOf(new TopicFilter(filter)))
-                                .at("broker-0"))
-                        .isGreaterThan(position));
-    }
-
     @Test
     void storesThatAnUnreadableOverlappingFilterHasPassedAMessageOfQos2() {
         fakes.brokersHaveFailed = true;

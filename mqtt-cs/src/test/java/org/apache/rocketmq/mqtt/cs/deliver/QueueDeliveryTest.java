@@ -288,20 +288,6 @@ final class QueueDeliveryTest {
     }
 
     @Test
-    void formerFormatsMoveTheOverlappingQueueBeforeTheRecordOfQos2() {
-        session.fakes.metadata.hasFormerFormats = true;
-        session.subscribe("#", 2);
-        session.client.writableBytes = 1;
-        session.delivery.sources.pause();
-        storeForBoth(ScriptedSession.message("a", "m", 2));
-
-        session.delivery.sources.resume();
-        session.run();
-
-        assertThat(session.writer.positions.values()).containsExactly(101L, 101L);
-    }
-
-    @Test
     void storesANewKnownEntryAtMostEveryTenSeconds() {
         queue.storeAndRead("first", 0);
         queue.storeAndRead("second", 0);
@@ -648,29 +634,6 @@ final class QueueDeliveryTest {
 
     private Message expiring(Message message) {
         return message.with(PublishProperties.NONE.expiringAt(session.millis() + 1));
-    }
-
-    @Test
-    void formerFormatsDoNotWaitForAnOverlappingQueueThatIsPaused() {
-        session.fakes.metadata.hasFormerFormats = true;
-        session.subscribe("#", 2).pause();
-        queue.store("m", 2);
-        session.queue("#", "x").entries.addAll(queue.entries);
-        session.queue("#", "x").announce();
-
-        queue.read();
-
-        assertThat(session.writer.inFlight()).hasSize(1);
-    }
-
-    @Test
-    void formerFormatsDoNotWaitForAnOverlappingQueueThatExpectsNoMessage() {
-        session.fakes.metadata.hasFormerFormats = true;
-        session.subscribe("#", 2);
-
-        queue.storeAndRead("m", 2);
-
-        assertThat(session.writer.inFlight()).hasSize(1);
     }
 
     @Test

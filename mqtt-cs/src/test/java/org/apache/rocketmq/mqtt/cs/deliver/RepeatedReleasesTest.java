@@ -10,11 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -185,16 +182,6 @@ final class RepeatedReleasesTest {
             end(ends.get(ends.size() - 1));
         }
         assertThat(ends).containsExactly("reset", "reset", "reset", "closes", "closes", "closes");
-    }
-
-    @Test
-    void nothingIsStoredThatAnEarlierReleaseDoesNotKnow() {
-        fakes.cluster.join("earlier", Feature.compatibleWith("5"));
-        for (int i = 0; i < 4; i++) {
-            assertThat(reconnect()).startsWith("PUBREL 1", "PUBREL 2");
-            end("closes");
-        }
-        assertThat(SessionField.allIn(fakes.metadata.state(new ClientId("c")))).isEmpty();
     }
 
     @Test

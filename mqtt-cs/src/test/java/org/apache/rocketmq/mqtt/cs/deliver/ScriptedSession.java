@@ -102,8 +102,7 @@ final class ScriptedSession implements AutoCloseable {
                 return isLeaseUnchecked;
             }
         };
-        MessageCache cache =
-                new MessageCache(brokers, DevicePorts.NONE.replays(), fakes.metadata, () -> true, fakes.meters);
+        MessageCache cache = new MessageCache(brokers, DevicePorts.NONE.replays(), fakes.metadata, fakes.meters);
         loop = new EventLoopDelivery(
                 host,
                 ConnectSettings.builder().build(),

@@ -3,13 +3,10 @@ package org.apache.rocketmq.mqtt.cs.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer.Result;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumers of a named queue on several gateways. */
 final class QueueConsumersTest extends QueueTestBase {
@@ -80,10 +77,8 @@ final class QueueConsumersTest extends QueueTestBase {
         assertThat(deadLetters()).containsExactly("1");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"none", "9dc8cae3"})
-    void rejectedMessageDoesNotReturnWhileRocketMqIsAway(String compatibleWith) {
-        fakes.cluster.join("other", Feature.compatibleWith(compatibleWith));
+    @Test
+    void rejectedMessageDoesNotReturnWhileRocketMqIsAway() {
         User user = consumer(there, 2);
         store("a", "1", "2", "3");
         fakes.deadLetters.breakDown();

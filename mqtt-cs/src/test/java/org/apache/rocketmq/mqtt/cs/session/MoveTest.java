@@ -369,19 +369,6 @@ final class MoveTest {
     }
 
     @Test
-    void staysOrIsClosedWhileTheMetadataCannotPark() {
-        TestClient device = device(true);
-        fakes.canPark = false;
-
-        device.fire(MoveRequest.IF_EASY);
-        assertThat(device.stays()).isOne();
-        device.fire(MoveRequest.REQUIRED);
-
-        assertThat(device.isOpen()).isFalse();
-        assertThat(watched()).containsExactly("gone");
-    }
-
-    @Test
     void staysAndDeliversIfItsSessionCannotBeWritten() {
         TestClient device = device(false);
         fakes.writes.shut();

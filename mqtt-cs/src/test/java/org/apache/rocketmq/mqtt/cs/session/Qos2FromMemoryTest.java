@@ -13,7 +13,6 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.port.InMemoryQueue;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -64,11 +63,6 @@ final class Qos2FromMemoryTest {
     @Test
     void aMessageIsReadIfTheLeaseMayHaveEnded() {
         assertSecondMessageFromMemory(false, () -> fakes.member.leaseIsSure(false));
-    }
-
-    @Test
-    void aMessageIsReadWhileAGatewayOfAnEarlierReleaseRuns() {
-        assertSecondMessageFromMemory(false, () -> fakes.cluster.join("earlier", Feature.compatibleWith("9dc8cae3")));
     }
 
     @Test

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -112,15 +111,6 @@ final class ReservedPacketIdTest {
         old.run();
         assertThat(stored()).containsExactly("m");
         assertThat(recordedIds()).containsExactly(9);
-    }
-
-    @Test
-    void nothingIsReservedWhileAGatewayOfAnEarlierReleaseMayTakeOver() {
-        fakes.cluster.join("earlier", Feature.compatibleWith("9dc8cae3"));
-
-        connectAndComplete(1, 2);
-
-        assertThat(recordedIds()).isEmpty();
     }
 
     @Test

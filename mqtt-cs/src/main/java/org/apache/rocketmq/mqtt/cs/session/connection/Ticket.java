@@ -104,7 +104,7 @@ public record Ticket(
             LoginRules rules,
             long stamp) {
 
-        public static Login of(ConnectedClient client, long stamp) {
+        public static Login of(ConnectedClient client) {
             PacketProperties requested = client.requested();
             return new Login(
                     client.person().user(),
@@ -117,7 +117,7 @@ public record Ticket(
                             .collect(Collectors.toMap(
                                     each -> each, each -> requested.number(each, 0), (a, b) -> a, TreeMap::new)),
                     client.person().rules(),
-                    stamp);
+                    client.person().stamp());
         }
 
         public PacketProperties requested() {

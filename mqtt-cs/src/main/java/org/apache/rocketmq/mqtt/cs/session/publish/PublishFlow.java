@@ -165,8 +165,7 @@ public final class PublishFlow {
 
     private ReceivedPacketIds received() {
         if (received == null) {
-            received = new ReceivedPacketIds(
-                    connection, node.formats(), writer, claim.value().epoch());
+            received = new ReceivedPacketIds(connection, writer, claim.value().epoch());
         }
         return received;
     }
@@ -460,7 +459,6 @@ public final class PublishFlow {
         return node.ports().nodes().isLeaseSure()
                 && !claim.hasLostLease()
                 && !permit.hasEnded()
-                && node.formats().sendsQos2FromMemory()
                 && node.ports().sessions().storesSentAhead();
     }
 

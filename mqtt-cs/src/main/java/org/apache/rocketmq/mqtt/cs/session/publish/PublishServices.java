@@ -6,7 +6,6 @@ import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Observation;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
-import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 
 /** What the publishers of a gateway share. Safe for any thread. */
 public record PublishServices(
@@ -16,9 +15,4 @@ public record PublishServices(
         Permissions permissions,
         LeaseWaiters leaseWaiters,
         PublishMeters meters,
-        Observation observer) {
-
-    UsableFeatures formats() {
-        return UsableFeatures.of(ports);
-    }
-}
+        Observation observer) {}

@@ -17,7 +17,6 @@ import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.Ack;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Publish;
 import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
-import org.apache.rocketmq.mqtt.cs.compat.UsableFeatures;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +37,6 @@ final class ReceivedPacketIds {
     private static final Pattern KEY_WITH_CHECKSUM = Pattern.compile("\\d+-\\d+-(\\p{XDigit}+)");
 
     private final ClientConnection connection;
-    private final UsableFeatures formats;
     private final SessionWriter writer;
     private final long epoch;
     final AckQueue pubRecs;
@@ -74,9 +72,8 @@ final class ReceivedPacketIds {
      */
     record Received(String key, boolean isNew, @Nullable CompletionStage<Void> recorded) {}
 
-    ReceivedPacketIds(ClientConnection connection, UsableFeatures formats, SessionWriter writer, long epoch) {
+    ReceivedPacketIds(ClientConnection connection, SessionWriter writer, long epoch) {
         this.connection = connection;
-        this.formats = formats;
         this.writer = writer;
         this.epoch = epoch;
         this.pubRecs = new AckQueue(connection, PacketType.PUBREC);
@@ -197,14 +194,11 @@ final class ReceivedPacketIds {
         // The record would replace the key of an unreleased message with that packet id, and a repetition of that
         // message would then be stored again. So the id must be free, also of earlier connections.
         // (ReservedPacketIdTest#aReservationDoesNotReplaceTheKeyOfAnUnreleasedMessage_MQTT_4_3_3_2)
-        // A gateway of an earlier release does not complete a reserved key.
-        // (ReservedPacketIdTest#nothingIsReservedWhileAGatewayOfAnEarlierReleaseMayTakeOver)
         if (writer.isStored()
                 && reservation == null
                 && expectedPacketId != 0
                 && !unreleased.get(expectedPacketId)
-                && earlierUnreleased.isEmpty()
-                && formats.hasReservedKeys()) {
+                && earlierUnreleased.isEmpty()) {
             String key = ReservedKeys.reserve(newKey());
             reservation = new Reservation(expectedPacketId, key, record(expectedPacketId, key));
         }
