@@ -13,14 +13,8 @@ COPY lib/ /opt/rocketmq-mqtt/lib/
 COPY lib-example/ /opt/rocketmq-mqtt/lib-example/
 COPY licenses/ /opt/rocketmq-mqtt/licenses/
 COPY LICENSE NOTICE THIRD-PARTY.txt sbom.json /opt/rocketmq-mqtt/
-# An upgrade must not refuse or delay messages that passed before. See MQTT_STRICT_STRINGS and MQTT_MAX_MESSAGES_BEFORE_FIRST_ANSWER.
-RUN sed -i -e 's/^strictStrings=/#&/' -e 's/^maxMessagesBeforeFirstAnswer=/#&/' /opt/rocketmq-mqtt/conf/connect.conf
-# A new image replaces conf/, and an upgrade must not change the effect of the rules, or put a fleet into buckets. To choose
-# these values, set MQTT_ACL_COVERS_READING, MQTT_DROP_DENIED_MESSAGES and MQTT_MAX_ROCKS_DB_LIGHT_QUEUES.
-RUN sed -i -e 's/^aclCoversReading=/#&/' -e 's/^dropDeniedMessages=/#&/' -e 's/^maxRocksDbLightQueues=/#&/' \
-    /opt/rocketmq-mqtt/conf/service.conf
-# Nor may it change which certificate a client chooses. Small devices need MQTT_TLS_LIST_AUTHORITIES=false.
-RUN sed -i -e 's/^tlsListAuthorities=/#&/' /opt/rocketmq-mqtt/conf/connect.conf
+# An upgrade must not put a fleet into buckets. To choose this value, set MQTT_MAX_ROCKS_DB_LIGHT_QUEUES.
+RUN sed -i -e 's/^maxRocksDbLightQueues=/#&/' /opt/rocketmq-mqtt/conf/service.conf
 RUN install -d -o 10001 -g 10001 /home/mqtt /home/mqtt/data /home/mqtt/logs /home/mqtt/run
 
 USER 10001:10001

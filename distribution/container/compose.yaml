@@ -46,12 +46,6 @@ x-node-environment: &node-environment
   MQTT_AUTH: hmac
   MQTT_USERNAME: ${DEVICE_USERNAME:?user name of the devices}
   MQTT_SECRET_KEY: ${DEVICE_SECRET_KEY:?key of the passwords of the devices}
-  # As in the shipped conf/. The image leaves these unset.
-  MQTT_ACL_COVERS_READING: "true"
-  MQTT_DROP_DENIED_MESSAGES: "true"
-  MQTT_STRICT_STRINGS: "true"
-  MQTT_MAX_MESSAGES_BEFORE_FIRST_ANSWER: "20"
-  MQTT_TLS_LIST_AUTHORITIES: "false"
   MQTT_MAX_ROCKS_DB_LIGHT_QUEUES: "1000000"
   # Only the load balancer: the gateway trusts the client addresses that it reports.
   MQTT_PROXY_FROM: 172.30.83.10/32

@@ -22,11 +22,8 @@ config:
   nameServerTimeoutMs: 60000
   metaTimeoutMs: 60000
   closeTimeoutMs: 30000
-  drainWillDelaySeconds: 60
   # Pods have no file of users: "mqttctl users add" stores them in the metadata.
   usersFile: none
-  aclCoversReading: true
-  dropDeniedMessages: true
   maxRocksDbLightQueues: 1000000
 
 # Keys with a secret, such as rocketmqSecretKey, and username. The chart generates clusterSecret, frontSecret, adminToken

@@ -284,7 +284,6 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - {name: MQTT_SELF_ADDRESS, value: "$(POD_NAME).mqtt-meta:8081"}
             - {name: MQTT_CLOSE_TIMEOUT_MS, value: "30000"}
-            - {name: MQTT_DRAIN_WILL_DELAY_SECONDS, value: "60"}
             - {name: MQTT_MEMBERS_ADDRESS, value: "mqtt-meta-0.mqtt-meta:8081,mqtt-meta-1.mqtt-meta:8081,mqtt-meta-2.mqtt-meta:8081"}
             - {name: MQTT_META_EXPORTER_ADDRESS, value: "0.0.0.0"}
             - {name: MQTT_META_JAVA_OPTS, value: "-Xms128m -Xmx512m"}
@@ -446,7 +445,6 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - {name: MQTT_NAMESRV_ADDR, value: "rocketmq-namesrv:9876"}
             - {name: MQTT_CLOSE_TIMEOUT_MS, value: "30000"}
-            - {name: MQTT_DRAIN_WILL_DELAY_SECONDS, value: "60"}
             - {name: MQTT_EXPORTER_ADDRESS, value: "0.0.0.0"}
             - {name: MQTT_FRONT_LINK_PORT, value: "7002"}
             - {name: MQTT_JAVA_OPTS, value: "-Xms1g -Xmx1g -XX:MaxDirectMemorySize=512m"}
@@ -585,7 +583,6 @@ spec:
           args: [start, --foreground]
           env:
             - {name: MQTT_CLOSE_TIMEOUT_MS, value: "20000"}
-            - {name: MQTT_DRAIN_WILL_DELAY_SECONDS, value: "60"}
             - {name: MQTT_EXPORTER_ADDRESS, value: "0.0.0.0"}
             - {name: MQTT_FRONT_GATEWAYS, value: "mqtt-gateway:7002"}
             - {name: MQTT_FRONT_JAVA_OPTS, value: "-Xms512m -Xmx512m -XX:MaxDirectMemorySize=512m"}

@@ -184,11 +184,8 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - {name: MQTT_SELF_ADDRESS, value: "$(POD_NAME).mqtt-node:8081"}
             - {name: MQTT_NAMESRV_ADDR, value: "rocketmq-namesrv:9876"}
-            - {name: MQTT_ACL_COVERS_READING, value: "true"}
             - {name: MQTT_CLOSE_TIMEOUT_MS, value: "30000"}
             - {name: MQTT_CLUSTER_NODES, value: "mqtt-node-0.mqtt-node:8081,mqtt-node-1.mqtt-node:8081,mqtt-node-2.mqtt-node:8081"}
-            - {name: MQTT_DRAIN_WILL_DELAY_SECONDS, value: "60"}
-            - {name: MQTT_DROP_DENIED_MESSAGES, value: "true"}
             - {name: MQTT_EXPORTER_ADDRESS, value: "0.0.0.0"}
             - {name: MQTT_JAVA_OPTS, value: "-Xms1g -Xmx1g -XX:MaxDirectMemorySize=512m"}
             - {name: MQTT_MAX_ROCKS_DB_LIGHT_QUEUES, value: "1000000"}

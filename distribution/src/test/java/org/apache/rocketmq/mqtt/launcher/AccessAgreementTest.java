@@ -37,6 +37,7 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.cs.access.AclDefault;
 import org.apache.rocketmq.mqtt.cs.auth.FileAuthenticator;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.cs.auth.StoredUsers;
@@ -73,7 +74,7 @@ final class AccessAgreementTest {
         final AccessFeed feed = new AccessFeed(this, Runnable::run, () -> nanos);
         final Tokens tokens = new Tokens(folder.resolve("tokens"), Map.of(), InstantSource.system(), feed);
         final Authorizer rules = AccessControl.authorizer(
-                new AclChoice(Optional.empty(), false, Optional.empty()),
+                new AclChoice(Optional.empty(), AclDefault.DENY, Optional.empty(), true),
                 feed,
                 scheduler,
                 new CountingMeters(),

@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.cs.access.AclDefault;
 import org.apache.rocketmq.mqtt.launcher.config.AccessSettings;
 import org.apache.rocketmq.mqtt.launcher.config.AclChoice;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
@@ -106,7 +107,10 @@ final class PluginTest {
         AccessSettings access = new AccessSettings(List.of(
                 new AccessSettings.Own("com.example.Nowhere", Optional.empty()), new AccessSettings.Anonymous()));
         AclChoice acl = new AclChoice(
-                Optional.empty(), false, Optional.of(new AccessSettings.Own("com.example.Nowhere", Optional.empty())));
+                Optional.empty(),
+                AclDefault.DENY,
+                Optional.of(new AccessSettings.Own("com.example.Nowhere", Optional.empty())),
+                true);
 
         try (ThreadScheduler scheduler = new ThreadScheduler("plugin-test")) {
             assertThat(exitStatus(() -> AccessControl.authenticators(

@@ -19,6 +19,7 @@ final class TestEnvironment {
                 "MQTT_EXPORTER_PORT", "0"));
         if (!more.containsKey("MQTT_STORE_CLASS")) {
             all.put("MQTT_NAMESRV_ADDR", SharedRocketMq.get().namesrvAddr());
+            all.put("MQTT_OPEN_TOPICS", "*"); // the gateways of other tests have created topics
         }
         all.putAll(more);
         return all;

@@ -138,13 +138,25 @@ final class OtherTopicsTest {
         done(metadata.saveIf(Map.of(), Map.of("broker/a/mark", 1L, CreatedTopics.PREFIX + "earlier", 1L)));
         OpenTopics topics = other.openTopics();
 
-        done(topics.start(access));
+        done(topics.start(new TopicAccess(TopicAccess.Others.CLOSED_IF_NEW, Set.of(), Set.of())));
         assertThat(done(topics.allows(name))).isTrue();
         assertThat(topics.warning()).isPresent();
 
         done(topics.start(new TopicAccess(TopicAccess.Others.CLOSED, Set.of(), Set.of())));
         assertThat(done(topics.allows(name))).isFalse();
         assertThat(done(topics.allows("earlier"))).isTrue();
+    }
+
+    @Test
+    void aListClosesTheOtherTopicsOfAnInstallationThatIsNotNew() throws Exception {
+        done(metadata.saveIf(Map.of(), Map.of("broker/a/mark", 1L)));
+        OpenTopics topics = other.openTopics();
+
+        done(topics.start(access));
+
+        assertThat(done(topics.allows(name))).isFalse();
+        assertThat(done(topics.allows(name + "listed"))).isTrue();
+        assertThat(topics.warning()).isEmpty();
     }
 
     @Test

@@ -5,14 +5,12 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.TreeMap;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
 import org.apache.rocketmq.mqtt.ds.check.ClusterCheck;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.mqtt.launcher.StorePlugin;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
-import org.apache.rocketmq.mqtt.launcher.config.EffectiveSettings;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.process.NodeSearch;
 
@@ -28,15 +26,6 @@ public final class CheckMain {
     static final int CONFIGURATION = 2;
     private static final int UNREACHABLE = 4;
     private static final int USAGE = 64;
-
-    /** What happens without the keys that the shipped configuration sets. */
-    private static final Map<String, String> FORMER_DEFAULTS = Map.of(
-            "privateP2pMessages",
-            "subscribers of # read the messages to single clients",
-            "aclCoversReading",
-            "the role operator reads all messages, despite the rules",
-            "dropDeniedMessages",
-            "a denied message closes the connection of an MQTT 3.x client");
 
     private CheckMain() {}
 
@@ -66,7 +55,6 @@ public final class CheckMain {
             return CONFIGURATION;
         }
         if (settings.ownStore().isPresent()) {
-            formerDefaults(settings).forEach((key, text) -> out.println(key + ": " + text));
             return checkStore(settings, out);
         }
         return switch (ClusterCheck.run(
@@ -75,23 +63,12 @@ public final class CheckMain {
                 settings.store(),
                 settings.metadata().allowsFormat6(),
                 settings.nameServerSetting(),
-                formerDefaults(settings),
+                Map.of(),
                 out)) {
             case PASSED -> PASSED;
             case TO_BE_CHANGED -> TO_BE_CHANGED;
             case UNREACHABLE -> UNREACHABLE;
         };
-    }
-
-    private static Map<String, String> formerDefaults(Settings settings) {
-        Map<String, String> warnings = new TreeMap<>();
-        for (EffectiveSettings.Entry entry : settings.effective().entries()) {
-            String effect = FORMER_DEFAULTS.get(entry.key());
-            if (effect != null && entry.source().equals("default")) {
-                warnings.put(entry.key(), "not set, so " + effect + " (expected: set as in a new conf/service.conf)");
-            }
-        }
-        return warnings;
     }
 
     /** Does not start the store, since a running gateway may be using its files. */

@@ -16,25 +16,12 @@ import org.apache.rocketmq.mqtt.launcher.config.AccessSettings.Own;
  */
 public record AclChoice(Optional<Path> file, AclDefault otherwise, Optional<Own> own, boolean coversReading) {
 
-    public AclChoice(Optional<Path> file, boolean allowsOtherwise, Optional<Own> own, boolean coversReading) {
-        this(file, allowsOtherwise ? AclDefault.ALLOW : AclDefault.DENY, own, coversReading);
-    }
-
-    public AclChoice(Optional<Path> file, boolean allowsOtherwise, Optional<Own> own) {
-        this(file, allowsOtherwise, own, false);
-    }
-
-    /** Whether a request is allowed if no rule matches, and none are stored. */
-    public boolean allowsOtherwise() {
-        return otherwise != AclDefault.DENY;
-    }
-
     static AclChoice of(Validation checked) {
-        String decision = checked.isSet(AclKeys.DEFAULT) ? checked.get(AclKeys.DEFAULT) : "";
+        String decision = checked.get(AclKeys.DEFAULT);
         boolean hasRules = checked.find(AclKeys.FILE).isPresent();
         Optional<Path> file = checked.file(AclKeys.FILE);
         Optional<String> className = checked.find(AclKeys.CLASS);
-        if (className.isPresent() && !hasRules && (decision.equals("allow") || decision.equals("deny"))) {
+        if (className.isPresent() && !hasRules && !decision.equals("denyIfNew")) {
             checked.fault(AclKeys.DEFAULT, "set beside aclClass", "one of them");
         }
         if (hasRules && className.isPresent()) {
@@ -47,7 +34,7 @@ public record AclChoice(Optional<Path> file, AclDefault otherwise, Optional<Own>
         AclDefault otherwise = switch (decision) {
             case "allow" -> AclDefault.ALLOW;
             case "deny" -> AclDefault.DENY;
-            default -> hasRules ? AclDefault.DENY : decision.isEmpty() ? AclDefault.UNSET : AclDefault.DENY_IF_NEW;
+            default -> hasRules ? AclDefault.DENY : AclDefault.DENY_IF_NEW;
         };
         return new AclChoice(
                 file, otherwise, className.map(name -> new Own(name, properties)), checked.get(AclKeys.COVERS_READING));

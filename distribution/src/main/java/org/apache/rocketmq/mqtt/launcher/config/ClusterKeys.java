@@ -87,7 +87,6 @@ final class ClusterKeys {
             .describe(
                     "Whether the gateway starts, with a warning, if all users of the host can read files with secrets.");
     static final Key<Boolean> REFUSE_EXAMPLE_SECRETS = INSTALLATION
-            .key("refuseExampleSecrets", "false", Syntax.flag())
-            .describe(
-                    "Whether a secret from an example, such as `change-me`, stops the start; the shipped `conf/service.conf` sets `true`, which is also the default with `clusterNodes`.");
+            .key("refuseExampleSecrets", "true", Syntax.flag())
+            .describe("Whether a secret from an example, such as `change-me`, stops the start.");
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * The values of all keys. Each value has the correct syntax; a key that is not set has its default.
  *
  * @param texts values of the keys that are set
- * @param origins of these values, except of those that follow from another key
+ * @param origins of these values
  * @param secretFiles files that set a secret, even if the environment overrides it
  * @param warnings lines for the log, including the doubts
  * @param doubts about values that may contain characters by mistake: a possible cause of a fault

@@ -86,9 +86,6 @@ public final class ConfigurationReader {
         }
         Map<Key<?>, Origin> inFiles = Map.copyOf(reader.origins);
         reader.readEnvironment(environment);
-        if (reader.texts.containsKey(AclKeys.OPEN_TOPICS)) {
-            reader.texts.putIfAbsent(AclKeys.OTHER_TOPICS, "closed"); // otherwise the list would protect nothing
-        }
         if (Trial.isOn(environment)) {
             reader.warnings.addAll(new Trial(directory, reader.texts, reader.origins).apply(environment, inFiles));
         }
@@ -181,10 +178,7 @@ public final class ConfigurationReader {
     private void accept(Key<?> key, Origin origin, String where, String value, String typed) {
         boolean isAsTyped = key.syntax().parse(value).isPresent() && !isDecoratedPath(key, origin, value, typed);
         String meant = isAsTyped ? value : Spelling.plain(value);
-        hasPredecessorKeys |= PredecessorKeys.ALL.contains(key)
-                && !key.equals(PredecessorKeys.QUEUE_KEEP_SECONDS)
-                && key.file() != ConfigFile.META
-                && !meant.isEmpty();
+        hasPredecessorKeys |= PredecessorKeys.ALL.contains(key) && key.file() != ConfigFile.META && !meant.isEmpty();
         boolean isUsable = isAsTyped || key.syntax().parse(meant).isPresent();
         if (key.support() == Key.Support.UNSUPPORTED) {
             if (!isUsable) {
@@ -247,6 +241,6 @@ public final class ConfigurationReader {
         return Suggestions.key(name)
                 .map(near -> " (did you mean " + near.name()
                         + (near.file() == file ? "" : ", in " + near.file().fileName()) + "?)")
-                .orElse(" (expected: a key of docs/reference/configuration.md)");
+                .orElse(" (expected: a key of docs/reference/configuration.md; otherwise delete the line)");
     }
 }

@@ -20,10 +20,7 @@ final class ExampleSecrets {
     private ExampleSecrets() {}
 
     static void check(Validation checked) {
-        boolean isRefused = checked.isSet(ClusterKeys.REFUSE_EXAMPLE_SECRETS)
-                ? checked.get(ClusterKeys.REFUSE_EXAMPLE_SECRETS)
-                : !checked.get(ClusterKeys.NODES).isEmpty();
-        if (!isRefused) {
+        if (!checked.get(ClusterKeys.REFUSE_EXAMPLE_SECRETS)) {
             return;
         }
         for (Key<?> key : Keys.ALL) {

@@ -49,17 +49,17 @@ final class LimitKeys {
                     "maxClientIdLength", "256", Syntax.number(23, 65_535, "bytes"))
             .describe("Longest client id, in UTF-8.");
 
-    static final Key<Boolean> STRICT_STRINGS = CLIENT.key("strictStrings", "false", Syntax.flag())
+    static final Key<Boolean> STRICT_STRINGS = CLIENT.key("strictStrings", "true", Syntax.flag())
             .describe(
-                    "Whether topics and properties with control characters or non-characters, at which libmosquitto disconnects, are refused from MQTT clients and kept from them; the shipped `conf/connect.conf` sets `true`.");
+                    "Whether topics and properties with control characters or non-characters, at which libmosquitto disconnects, are refused from MQTT clients and kept from them.");
 
     static final KeySection DELIVERY = new KeySection(CONNECT, "Delivery to clients");
     static final Key<Integer> MAX_INFLIGHT = DELIVERY.key("maxInflight", "32", Syntax.number(1, 65_535))
             .describe("Messages of QoS 1 and 2 that a client may receive before it acknowledges the first of them.");
     static final Key<Integer> MAX_BEFORE_FIRST_ANSWER = DELIVERY.key(
-                    "maxMessagesBeforeFirstAnswer", "0", Syntax.number(0, 65_535))
+                    "maxMessagesBeforeFirstAnswer", "20", Syntax.number(0, 65_535))
             .describe(
-                    "Messages of QoS 1 and 2 that a resumed session of MQTT 3.x gets before the answer to its first packet, such as a SUBACK; 0: no limit. The shipped `conf/connect.conf` sets 20.");
+                    "Messages of QoS 1 and 2 that a resumed session of MQTT 3.x gets before the answer to its first packet, such as a SUBACK; 0: no limit.");
     static final Key<Duration> RETRY_INTERVAL = DELIVERY.key("retryIntervalSeconds", "30", Syntax.seconds(1, 86_400))
             .describe(
                     "How long an MQTT 3.x client may acknowledge nothing before its messages of QoS 1 are sent again; doubles each time. "

@@ -39,9 +39,8 @@ final class ListenerKeys {
                     "Whether `auth=x509` accepts the common name of a certificate that such a load balancer has verified.");
     static final Key<List<Network>> FORWARDED_FROM = PORTS.key("forwardedFrom", "", Syntax.networks())
             .describe("HTTP proxies whose header `X-Forwarded-For` names the client of a WebSocket.");
-    static final Key<Duration> DRAIN_WILL_DELAY = PORTS.key("drainWillDelaySeconds", "0", Syntax.seconds(0, 86_400))
-            .describe(
-                    "How long the will of a client waits when a stopping gateway or front disconnects it. The shipped `conf/` has 60.");
+    static final Key<Duration> DRAIN_WILL_DELAY = PORTS.key("drainWillDelaySeconds", "60", Syntax.seconds(0, 86_400))
+            .describe("How long the will of a client waits when a stopping gateway or front disconnects it.");
     static final Key<Duration> MOVE_TIMEOUT = PORTS.key("moveTimeoutSeconds", "180", Syntax.seconds(1, 86_400))
             .describe(
                     "How long a connection at a front waits for its next gateway. Then it is closed, and its will is published.");
@@ -64,9 +63,8 @@ final class ListenerKeys {
             .describe("Whether clients can or must have a certificate.");
     static final Key<String> TLS_CLIENT_CA = TLS.key("tlsClientCa", "", Syntax.pathOrNone())
             .describe("PEM file of the authorities that sign client certificates.");
-    static final Key<Boolean> TLS_LIST_AUTHORITIES = TLS.key("tlsListAuthorities", "true", Syntax.flag())
-            .describe(
-                    "Whether the handshake names these authorities, which can be too much for a small device. The shipped `conf/` has `false`.");
+    static final Key<Boolean> TLS_LIST_AUTHORITIES = TLS.key("tlsListAuthorities", "false", Syntax.flag())
+            .describe("Whether the handshake names these authorities, which can be too much for a small device.");
     static final Key<String> TLS_CRL = TLS.key("tlsCrl", "", Syntax.pathOrNone())
             .describe("PEM or DER file with the revocation lists of these authorities; empty: no check.");
     static final Key<List<String>> TLS_PROTOCOLS = TLS.key(
@@ -78,9 +76,10 @@ final class ListenerKeys {
     static final Key<String> TLS_LIBRARY = TLS.key("tlsLibrary", "auto", Syntax.oneOf("auto", "boringssl", "jdk"))
             .describe(
                     "What encrypts connections; `auto`: BoringSSL, unless clients can have certificates; see docs/guides/tls.md.");
-    static final Key<Duration> TLS_HANDSHAKE_TIMEOUT = TLS.key("tlsHandshakeTimeoutMs", "0", Syntax.millis(0, 600_000))
+    static final Key<Duration> TLS_HANDSHAKE_TIMEOUT = TLS.key(
+                    "tlsHandshakeTimeoutMs", "30000", Syntax.millis(0, 600_000))
             .describe(
-                    "How long a handshake of TLS or QUIC may take, before `connectTimeoutMs` begins; 0: that time includes it. The shipped `conf/` has 30000.");
+                    "How long a handshake of TLS or QUIC may take, before `connectTimeoutMs` begins; 0: that time includes it.");
     static final Key<Duration> TLS_RELOAD = TLS.key(
                     "tlsReloadSeconds",
                     Long.toString(TlsSettings.DEFAULT_RELOAD.toSeconds()),

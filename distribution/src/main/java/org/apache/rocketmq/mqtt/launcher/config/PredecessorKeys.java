@@ -9,13 +9,9 @@ import static org.apache.rocketmq.mqtt.launcher.config.Key.unsupported;
 
 import java.util.List;
 
-/** Keys without effect, most of them of rocketmq-mqtt 1.0.1 and its branches. Each file may contain them. */
+/** The keys of rocketmq-mqtt 1.0.1 and its branches that have no effect here. Each file may contain them. */
 final class PredecessorKeys {
     private PredecessorKeys() {}
-
-    /** A key of earlier builds of this gateway, not of rocketmq-mqtt. */
-    static final Key<?> QUEUE_KEEP_SECONDS =
-            ignored(SERVICE, "queueKeepSeconds", "the gateway does not delete light queues");
 
     static final List<Key<?>> ALL = List.of(
             ignored(SERVICE, "clientP2pTopic", "each RocketMQ topic can carry messages to a single client"),
@@ -26,7 +22,6 @@ final class PredecessorKeys {
             ignored(SERVICE, "threadNum", "the gateway chooses"),
             ignored(SERVICE, "enableMetaModule", "the gateway always has metadata"),
             ignored(SERVICE, "staticFirstTopics", "the gateway asks RocketMQ for its topics"),
-            QUEUE_KEEP_SECONDS,
             unsupported(CONNECT, "enableTlsSever", "set mqttTlsPort"),
             unsupported(CONNECT, "needClientAuth", "set tlsClientAuth"),
             ignored(CONNECT, "sslCaCertFile", "set tlsClientCa"),

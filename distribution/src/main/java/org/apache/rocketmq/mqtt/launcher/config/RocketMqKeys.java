@@ -32,9 +32,9 @@ final class RocketMqKeys {
             .describe("Stores messages if the first level of their MQTT topic has no RocketMQ topic.");
     static final Key<Boolean> AUTO_CREATE_TOPICS = TOPICS.key("autoCreateTopics", "true", Syntax.flag())
             .describe("Whether the gateway creates missing RocketMQ topics.");
-    static final Key<Integer> MAX_NUMBERED_TOPICS = TOPICS.key("maxNumberedTopics", "1000", Syntax.number(0, 1000))
+    static final Key<Integer> MAX_NUMBERED_TOPICS = TOPICS.key("maxNumberedTopics", "20", Syntax.number(0, 1000))
             .describe(
-                    "Topics that gateways create for one series of first levels with digits, such as `plant1`, `plant2`; the shipped `conf/service.conf` sets 20. Set 0 if these are serial numbers.");
+                    "Topics that gateways create for one series of first levels with digits, such as `plant1`, `plant2`. Set 0 if these are serial numbers.");
     static final Key<Integer> TOPIC_QUEUES = TOPICS.key("topicQueues", "4", Syntax.number(1, 1024))
             .describe("Queues on each broker for a topic that the gateway creates.");
     static final Key<Set<String>> FEED_TOPICS = TOPICS.key("feedTopics", "", Syntax.topics())

@@ -114,7 +114,7 @@ final class ClusterCheckTest {
                         "ok      the message by a property",
                         "ok      offsets in queues",
                         "ok      the ends of many queues")
-                .contains("warning topics of other applications", "otherTopics=closed", "warning privateP2pMessages")
+                .contains("ok      topics of other applications")
                 .contains("ok      a message through a light queue");
     }
 

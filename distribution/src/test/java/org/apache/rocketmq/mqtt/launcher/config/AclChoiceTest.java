@@ -43,8 +43,8 @@ final class AclChoiceTest {
                 .acl();
 
         assertThat(closed.file()).contains(home.resolve("conf/acl.conf"));
-        assertThat(closed.allowsOtherwise()).isFalse();
-        assertThat(open.allowsOtherwise()).isTrue();
+        assertThat(closed.otherwise()).isEqualTo(AclDefault.DENY);
+        assertThat(open.otherwise()).isEqualTo(AclDefault.ALLOW);
     }
 
     private static List<String> faults(Map<String, String> environment) {
@@ -52,10 +52,9 @@ final class AclChoiceTest {
     }
 
     @Test
-    void withoutAFileOnlyAnExplicitDefaultDenies() {
-        assertThat(load(Map.of("MQTT_ACL_DEFAULT", "deny")).acl().allowsOtherwise())
-                .isFalse();
-        assertThat(load(Map.of()).acl().allowsOtherwise()).isTrue();
+    void withoutAFileTheStoredRulesDecideUnlessTheKeyDenies() {
+        assertThat(load(Map.of("MQTT_ACL_DEFAULT", "deny")).acl().otherwise()).isEqualTo(AclDefault.DENY);
+        assertThat(load(Map.of()).acl().otherwise()).isEqualTo(AclDefault.DENY_IF_NEW);
     }
 
     @Test
@@ -106,14 +105,14 @@ final class AclChoiceTest {
     }
 
     @Test
-    void shippedRulesAreValid() {
-        Path shipped = Path.of("..", "conf", "acl.conf").toAbsolutePath().normalize();
+    void sampleRulesAreValid() {
+        Path sample = Path.of("..", "conf", "acl.conf").toAbsolutePath().normalize();
 
-        var _ = RuleAuthorizer.open(shipped, false, new CountingMeters());
+        var _ = RuleAuthorizer.open(sample, false, new CountingMeters());
     }
 
     @Test
-    void theShippedDefaultFitsStoredRulesAFileAndAClass() {
+    void denyIfNewFitsStoredRulesAFileAndAClass() {
         String key = "MQTT_ACL_DEFAULT";
         assertThat(load(Map.of(key, "denyIfNew")).acl().otherwise()).isEqualTo(AclDefault.DENY_IF_NEW);
         assertThat(load(Map.of(key, "denyIfNew", "MQTT_ACL_FILE", "conf/acl.conf"))

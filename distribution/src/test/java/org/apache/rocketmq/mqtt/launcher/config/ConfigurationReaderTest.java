@@ -142,7 +142,7 @@ final class ConfigurationReaderTest {
         assertThat(faults())
                 .singleElement()
                 .asString()
-                .endsWith("unknown key (expected: a key of docs/reference/configuration.md)");
+                .endsWith("unknown key (expected: a key of docs/reference/configuration.md; otherwise delete the line)");
     }
 
     @Test
@@ -215,7 +215,7 @@ final class ConfigurationReaderTest {
                 .hasMessage("mistakes in the configuration:"
                         + "\n  " + directory.resolve("connect.conf") + ":1: mqttPort: x (expected: 0..65535, or off)"
                         + "\n  " + directory.resolve("connect.conf")
-                        + ":2: maxPort: unknown key (expected: a key of docs/reference/configuration.md)"
+                        + ":2: maxPort: unknown key (expected: a key of docs/reference/configuration.md; otherwise delete the line)"
                         + "\n  environment: MQTT_MAX_CONN: many (expected: 1..100000000)");
     }
 
@@ -264,13 +264,13 @@ final class ConfigurationReaderTest {
     }
 
     @Test
-    void doesNotTakeFilesOfAnEarlierBuildForThoseOfRocketmqMqtt() throws IOException {
+    void saysThatTheLineOfARemovedKeyCanGo() throws IOException {
         write("service.conf", "queueKeepSeconds=600");
 
-        assertThat(ConfigurationReader.read(directory, Map.of()).warnings())
+        assertThat(TestSettings.faults(() -> ConfigurationReader.read(directory, Map.of())))
                 .singleElement()
                 .asString()
-                .contains("queueKeepSeconds: has no effect");
+                .contains("service.conf:1: queueKeepSeconds: unknown key", "delete the line");
     }
 
     @Test

@@ -12,7 +12,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class ExampleSecretsTest {
 
-    private static final Path SHIPPED = Path.of("../conf");
     private static final Path NO_FILES = Path.of("no-such-folder");
     private static final String EXAMPLE = "change-me-to-a-long-random-text";
 
@@ -26,8 +25,8 @@ final class ExampleSecretsTest {
         "MQTT_WEBHOOK_TOKEN, token-of-the-receiver",
         "MQTT_OIDC_CLIENT_SECRET, the-secret-of-this-client"
     })
-    void shippedConfigurationRefusesAnExampleWithoutShowingIt(String variable, String example) {
-        assertThatThrownBy(() -> Settings.load(SHIPPED, NO_FILES, Map.of("MQTT_AUTH", "anonymous", variable, example)))
+    void refusesAnExampleWithoutShowingIt(String variable, String example) {
+        assertThatThrownBy(() -> Settings.load(NO_FILES, NO_FILES, Map.of("MQTT_AUTH", "anonymous", variable, example)))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining(variable + ": a public secret from an example")
                 .hasMessageContaining("openssl rand -hex 32")
@@ -41,16 +40,18 @@ final class ExampleSecretsTest {
                 "MQTT_SELF_ADDRESS", "127.0.0.1:8081",
                 "MQTT_FRONT_SECRET", EXAMPLE);
 
-        assertThatThrownBy(() -> FrontProcessSettings.load(SHIPPED, NO_FILES, environment))
+        assertThatThrownBy(() -> FrontProcessSettings.load(NO_FILES, NO_FILES, environment))
                 .hasMessageContaining("MQTT_FRONT_SECRET: a public secret");
-        assertThatThrownBy(() -> MemberSettings.load(SHIPPED, NO_FILES, environment))
+        assertThatThrownBy(() -> MemberSettings.load(NO_FILES, NO_FILES, environment))
                 .hasMessageContaining("MQTT_FRONT_SECRET: a public secret");
     }
 
     @Test
-    void configurationOfAnEarlierReleaseKeepsItsSecret() {
-        Settings settings =
-                Settings.load(NO_FILES, NO_FILES, Map.of("MQTT_USERNAME", "devices", "MQTT_SECRET_KEY", EXAMPLE));
+    void acceptsAnExampleOnlyIfTheKeySaysSo() {
+        Settings settings = Settings.load(
+                NO_FILES,
+                NO_FILES,
+                Map.of("MQTT_USERNAME", "devices", "MQTT_SECRET_KEY", EXAMPLE, "MQTT_REFUSE_EXAMPLE_SECRETS", "false"));
 
         assertThat(settings.access().methods()).containsExactly(new AccessSettings.Hmac("devices", EXAMPLE));
     }
@@ -58,7 +59,7 @@ final class ExampleSecretsTest {
     @Test
     void otherSecretsAndOtherKeysAreAccepted() {
         Settings settings =
-                Settings.load(SHIPPED, NO_FILES, Map.of("MQTT_USERNAME", "change-me", "MQTT_SECRET_KEY", "9f3c-mine"));
+                Settings.load(NO_FILES, NO_FILES, Map.of("MQTT_USERNAME", "change-me", "MQTT_SECRET_KEY", "9f3c-mine"));
 
         assertThat(settings.access().methods()).containsExactly(new AccessSettings.Hmac("change-me", "9f3c-mine"));
     }

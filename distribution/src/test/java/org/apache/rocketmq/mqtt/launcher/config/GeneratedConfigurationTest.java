@@ -5,7 +5,6 @@ import static org.apache.rocketmq.mqtt.launcher.docs.GeneratedFile.cell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -23,20 +22,7 @@ final class GeneratedConfigurationTest {
     private static final int LINE_WIDTH = 120;
 
     /** Values for new installations. The defaults are for configurations of earlier releases. */
-    private static final Map<Key<?>, String> SHIPPED = Map.ofEntries(
-            Map.entry(AclKeys.DEFAULT, "denyIfNew"),
-            Map.entry(AclKeys.PRIVATE_P2P, "true"),
-            Map.entry(LimitKeys.STRICT_STRINGS, "true"),
-            Map.entry(LimitKeys.MAX_BEFORE_FIRST_ANSWER, "20"),
-            Map.entry(AclKeys.COVERS_READING, "true"),
-            Map.entry(AclKeys.DROP_DENIED, "true"),
-            Map.entry(RocketMqKeys.MAX_NUMBERED_TOPICS, "20"),
-            Map.entry(RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES, "1000000"),
-            Map.entry(ClusterKeys.REFUSE_EXAMPLE_SECRETS, "true"),
-            Map.entry(ListenerKeys.TLS_LIST_AUTHORITIES, "false"),
-            Map.entry(ListenerKeys.TLS_HANDSHAKE_TIMEOUT, "30000"),
-            Map.entry(ListenerKeys.DRAIN_WILL_DELAY, "60"),
-            Map.entry(AclKeys.OTHER_TOPICS, "closedIfNew"));
+    private static final Map<Key<?>, String> SHIPPED = Map.of(RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES, "1000000");
 
     private static final String COMMON_TITLE = "Keys that most sites set";
 
@@ -113,24 +99,6 @@ final class GeneratedConfigurationTest {
                 .isEmpty();
     }
 
-    /** A new image replaces the configuration, so it may set only what the last release set, or what spares upgrades. */
-    @Test
-    void aNewImageChangesNoRights() throws IOException {
-        String image = Files.readString(Path.of("container/Dockerfile"));
-
-        assertThat(SHIPPED.keySet().stream()
-                        .map(Key::name)
-                        .filter(name -> !image.contains("-e 's/^" + name + "=/#&/'")))
-                .containsExactlyInAnyOrder(
-                        "aclDefault",
-                        "privateP2pMessages",
-                        "otherTopics",
-                        "maxNumberedTopics",
-                        "refuseExampleSecrets",
-                        "tlsHandshakeTimeoutMs",
-                        "drainWillDelaySeconds");
-    }
-
     private static Stream<Key<?>> commonIn(ConfigFile file) {
         return COMMON.stream().filter(key -> key.file() == file);
     }
@@ -192,7 +160,7 @@ final class GeneratedConfigurationTest {
 
                 ## Keys without effect
 
-                Most of these keys belong to rocketmq-mqtt. If one is set, the gateway prints the reason, or the key to use instead.
+                These keys belong to rocketmq-mqtt. If one is set, the gateway prints the reason, or the key to use instead.
 
                 These stop the start:
                 %s

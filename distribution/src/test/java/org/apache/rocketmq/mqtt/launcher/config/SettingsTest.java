@@ -253,8 +253,9 @@ final class SettingsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', '', '', OPEN, false",
-        "'', fleet_*, '', CLOSED, true",
+        "'', '', '', CLOSED_IF_NEW, false",
+        "open, '', '', OPEN, false",
+        "'', fleet_*, '', CLOSED_IF_NEW, true",
         "closedIfNew, demo, '', CLOSED_IF_NEW, false",
         "closedIfNew, '', yes, CLOSED_IF_NEW, true",
         "closed, '', yes, CLOSED, false"

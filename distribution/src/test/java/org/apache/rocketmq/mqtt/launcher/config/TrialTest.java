@@ -162,11 +162,6 @@ final class TrialTest {
     }
 
     @Test
-    void valueThatFollowsFromAnotherKeyIsADefault() throws IOException {
-        assertThat(sources(load("openTopics=demo", ""))).doesNotContainKey("otherTopics");
-    }
-
-    @Test
     void furtherNodeHasOnlyThePortsOfTheScript() throws IOException {
         environment.putAll(Map.of("MQTT_EMBEDDED_NODE", "2", "MQTT_MQTT_PORT", "1884"));
 

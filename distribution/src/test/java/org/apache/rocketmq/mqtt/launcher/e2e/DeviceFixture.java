@@ -62,7 +62,6 @@ abstract class DeviceFixture {
                                 "MQTT_AMQP_PORT", "0",
                                 "MQTT_ACL_FILE", rules.toString(),
                                 "MQTT_AUTO_SUBSCRIBE", "auto/${clientid}/cmd:2, auto/%c/secret",
-                                "MQTT_PRIVATE_P2P_MESSAGES", "true",
                                 "MQTT_CLIENT_EVENTS_TOPIC", GatewayUnderTest.fresh(),
                                 "MQTT_MAX_REPLAYS", Integer.toString(MAX_REPLAYS),
                                 "MQTT_MAX_DELAYED_MESSAGES_PER_CLIENT", Integer.toString(MAX_DELAYED_OF_CLIENT)));

@@ -45,8 +45,6 @@ final class OwnStoreTest {
                 parameters.toString(),
                 "MQTT_ACL_FILE",
                 rules.toString(),
-                "MQTT_PRIVATE_P2P_MESSAGES",
-                "true",
                 "MQTT_AMQP_PORT",
                 "0");
         gateway = ExampleStore.gateway(keys);

@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.junit.jupiter.api.Test;
 
-/** With {@code privateP2pMessages}, a message to one client reaches it once, and reaches no other subscriber. */
+/** A message to one client reaches it once, and reaches no other subscriber. */
 final class PrivateMessagesTest {
 
     private final String first = GatewayUnderTest.fresh();
@@ -26,9 +26,8 @@ final class PrivateMessagesTest {
 
     @Test
     void deliversMessagesOfAllSendersOnlyToTheAddressee() throws Exception {
-        try (GatewayUnderTest gateway = GatewayUnderTest.beside(
-                RocketMqUnderTest.nameServer(),
-                Map.of("MQTT_PRIVATE_P2P_MESSAGES", "true", "MQTT_FEED_TOPICS", first))) {
+        try (GatewayUnderTest gateway =
+                GatewayUnderTest.beside(RocketMqUnderTest.nameServer(), Map.of("MQTT_FEED_TOPICS", first))) {
             MqttClient addressee = subscriber(gateway, own);
             String topic = first + "/p2p/" + addressee.getClientId();
             MqttClient other = subscriber(gateway, others);

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,7 +72,9 @@ final class RocketMqUnderTest {
 
     /** The gateway's user for this RocketMQ, as environment variables. */
     static Map<String, String> gatewayKeys() {
-        return IS_SECURED ? SecuredRocketMq.gatewayKeys() : Map.of();
+        Map<String, String> keys = new HashMap<>(IS_SECURED ? SecuredRocketMq.gatewayKeys() : Map.of());
+        keys.put("MQTT_OPEN_TOPICS", "*"); // the services of tests create topics, and so do other gateways
+        return keys;
     }
 
     /** The beginning of the version that the brokers report. */

@@ -5,8 +5,9 @@ package org.apache.rocketmq.mqtt.cs.access;
 public enum AclDefault {
     ALLOW,
     DENY,
-    /** Allows, and warns if stored rules leave requests to it. */
-    UNSET,
-    /** Denies while there are stored rules. Like {@link #UNSET} if an earlier release has stored the first ones. */
+    /**
+     * Denies while there are stored rules. If these lack the stored mark {@code AccessStore.NEW_RULES}, it allows, and
+     * warns if they leave requests to it.
+     */
     DENY_IF_NEW
 }

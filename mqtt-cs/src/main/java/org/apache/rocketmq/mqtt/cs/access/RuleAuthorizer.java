@@ -220,7 +220,7 @@ public final class RuleAuthorizer implements Authorizer {
     private boolean allowsOtherwise(Tenant tenant, RuleFile stored, boolean areNew) {
         return !tenant.isDefault()
                 || switch (otherwise) {
-                    case ALLOW, UNSET -> true;
+                    case ALLOW -> true;
                     case DENY -> false;
                     case DENY_IF_NEW -> !areNew || stored.rules().rules.isEmpty();
                 };

@@ -55,9 +55,9 @@ final class StoredRulesTest {
             DENY_IF_NEW, true,  allow both topic=a,            false, 0
             DENY_IF_NEW, true,  '# none',                      true,  0
             DENY_IF_NEW, false, allow both topic=a,            true,  1
-            UNSET,       true,  allow both topic=a,            true,  1
-            UNSET,       true,  allow both topic=a;deny both,  false, 0
-            UNSET,       true,  allow publish;deny subscribe,  true,  0
+            DENY_IF_NEW, false, allow both topic=a,            true,  1
+            DENY_IF_NEW, false, allow both topic=a;deny both,  false, 0
+            DENY_IF_NEW, false, allow publish;deny subscribe,  true,  0
             ALLOW,       true,  allow both topic=a,            true,  0
             DENY,        false, '',                            false, 0
             """)
@@ -161,7 +161,7 @@ final class StoredRulesTest {
     @Test
     void aStartedGatewayKnowsWhenAPartialSubscriptionLackedARight() {
         Tenant acme = new Tenant("acme");
-        RuleAuthorizer rules = stored(AclDefault.UNSET, false, "");
+        RuleAuthorizer rules = stored(AclDefault.DENY_IF_NEW, false, "");
         rules.useRows(List.of(
                 new Row(acme.qualify(AccessStore.FORMER_RULES + 10), "deny both", 1),
                 new Row(acme.qualify(AccessStore.FORMER_RULES + 20), "allow partial\ndeny both topic=b", 2),

@@ -70,16 +70,16 @@ public final class OpenTopics {
                         traces -> bookmarks.saveIf(Map.of(WAS_NEW, -1L), Map.of(WAS_NEW, traces.isEmpty() ? 1L : 0L)))
                 .thenCompose(isFirst -> bookmarks.load(WAS_NEW))
                 .thenAccept(stored -> {
-                    closesOthers = stored.getOrDefault(WAS_NEW, 1L) == 1;
+                    // A list of open topics would protect nothing while all others are open too.
+                    closesOthers = stored.getOrDefault(WAS_NEW, 1L) == 1
+                            || !wanted.open().isEmpty();
                     warning().ifPresent(LOG::warn);
                 });
     }
 
     /** Present if the configuration alone does not show that all topics are open. */
     public Optional<String> warning() {
-        return access.others() == Others.CLOSED_IF_NEW
-                        && !closesOthers
-                        && !access.open().contains("*")
+        return access.others() == Others.CLOSED_IF_NEW && !closesOthers
                 ? Optional.of(
                         "otherTopics=closedIfNew: this installation is not new, so devices reach the topics of all"
                                 + " applications (expected: otherTopics=closed, and the topics of devices in openTopics)")

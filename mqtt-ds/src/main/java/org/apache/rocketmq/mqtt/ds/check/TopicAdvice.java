@@ -64,7 +64,10 @@ final class TopicAdvice {
             case CLOSED_IF_NEW ->
                 Row.passed(
                         OTHERS,
-                        "closed in a new installation, but after an upgrade only with otherTopics=closed; " + opening);
+                        (access.open().isEmpty()
+                                        ? "closed, unless this installation began with open topics; "
+                                        : "closed; ")
+                                + opening);
         };
     }
 }

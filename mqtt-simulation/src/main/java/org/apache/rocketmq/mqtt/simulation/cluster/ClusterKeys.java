@@ -18,21 +18,6 @@ import org.apache.rocketmq.mqtt.simulation.meta.MetaGroup;
 final class ClusterKeys {
     static final int MQTT_PORT = 1883;
     static final int AMQP_PORT = 5672;
-    /** A test compares them with the files. */
-    static final Map<String, String> SHIPPED = Map.ofEntries(
-            Map.entry("aclDefault", "denyIfNew"),
-            Map.entry("dropDeniedMessages", "true"),
-            Map.entry("strictStrings", "true"),
-            Map.entry("maxMessagesBeforeFirstAnswer", "20"),
-            Map.entry("aclCoversReading", "true"),
-            Map.entry("privateP2pMessages", "true"),
-            Map.entry("otherTopics", "closedIfNew"),
-            Map.entry("maxNumberedTopics", "20"),
-            Map.entry("maxRocksDbLightQueues", "1000000"),
-            Map.entry("refuseExampleSecrets", "true"),
-            Map.entry("tlsListAuthorities", "false"),
-            Map.entry("tlsHandshakeTimeoutMs", "30000"),
-            Map.entry("drainWillDelaySeconds", "60"));
 
     private static final int LINK_PORT = 7002;
     private static final Path NO_FILES = Path.of("no-such-folder");
@@ -42,12 +27,8 @@ final class ClusterKeys {
     private final Map<String, String> shared = new TreeMap<>();
 
     ClusterKeys(Variant variant) {
-        if (variant.keys().containsKey(Variant.SHIPPED)) {
-            SHIPPED.forEach((key, value) -> set(shared, key, value));
-            set(shared, "openTopics", "a,b");
-        }
+        set(shared, "openTopics", "a,b");
         set(shared, "auth", "anonymous");
-        set(shared, "privateP2pMessages", true);
         set(shared, "frontSecret", SECRET);
         set(shared, "flapConnects", 0);
         // The defaults of these keys depend on the real JVM.

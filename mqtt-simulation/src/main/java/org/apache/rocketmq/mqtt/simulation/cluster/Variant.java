@@ -30,10 +30,7 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
     /** Not a key of the product: a {@link Topology}. */
     public static final String TOPOLOGY = "topology";
 
-    /** Not a key of the product: the other keys are those of the shipped {@code conf/}. */
-    public static final String SHIPPED = "shippedConf";
-
-    static final Set<String> OWN_KEYS = Set.of(MOST_ROUTES, FURTHER_GROUPS, TOPOLOGY, SHIPPED);
+    static final Set<String> OWN_KEYS = Set.of(MOST_ROUTES, FURTHER_GROUPS, TOPOLOGY);
 
     public static final String MOST_NAMES = "maxRocksDbLightQueues";
 

@@ -181,9 +181,7 @@ public final class Plans {
             variant = variant.with(
                     Variant.TOPOLOGY, (topology < 6 || needsSeveral ? Topology.EQUAL_NODES : Topology.SINGLE).name());
         }
-        if (random.nextInt(5) < 2) {
-            variant = variant.with(Variant.SHIPPED, "true");
-        }
+        var _ = random.nextInt(5); // without this draw, the seeds that tests name would mean other runs
         return random.nextInt(12) == 0 ? Twins.addTo(variant) : variant;
     }
 
