@@ -63,9 +63,6 @@
   <!-- The RocketMQ side: a line that touches a RocketMQ type lives here. -->
   <subpackage name="ds">
     <allow pkg="org.apache.rocketmq.mqtt.common"/>
-    <!-- Only DataServer knows what an upgrade needs, so that this can be deleted one day. -->
-    <allow pkg="org.apache.rocketmq.mqtt.ds.compat" local-only="true"/>
-    <disallow pkg="org.apache.rocketmq.mqtt.ds.compat"/>
     <allow pkg="org.apache.rocketmq.mqtt.ds"/>
     <disallow pkg="org.apache.rocketmq.mqtt"/>
     <allow pkg="org.apache.rocketmq.common"/>

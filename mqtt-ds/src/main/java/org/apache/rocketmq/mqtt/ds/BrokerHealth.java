@@ -58,7 +58,7 @@ final class BrokerHealth implements BrokerListener {
 
     /** The number of brokers that store new messages, as far as is known. */
     long storing() {
-        return topics.writableBrokers().stream().filter(Broker::acceptsSends).count();
+        return topics.writableBrokers().size();
     }
 
     /** By the name of the broker. */

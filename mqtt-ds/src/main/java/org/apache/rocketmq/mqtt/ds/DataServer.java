@@ -33,19 +33,16 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
-import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.NoPeers;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
-import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Redelivery;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
-import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -53,7 +50,6 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
-import org.apache.rocketmq.mqtt.common.runtime.Stalls;
 import org.apache.rocketmq.mqtt.ds.backend.BackendReader;
 import org.apache.rocketmq.mqtt.ds.backend.LightQueueDispatcher;
 import org.apache.rocketmq.mqtt.ds.backend.RepeatedSends;
@@ -71,8 +67,6 @@ import org.apache.rocketmq.mqtt.ds.bucket.Boundaries;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.QueuePlacement;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
-import org.apache.rocketmq.mqtt.ds.compat.EarlierFormats;
-import org.apache.rocketmq.mqtt.ds.compat.EarlierGateways;
 import org.apache.rocketmq.mqtt.ds.directory.InterestedNodes;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
@@ -96,7 +90,6 @@ import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.mqtt.ds.layout.LayoutAgreement;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
 import org.apache.rocketmq.mqtt.ds.peer.FeedLeaseNotices;
-import org.apache.rocketmq.mqtt.ds.peer.NoticeProtocol;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
@@ -119,7 +112,7 @@ public final class DataServer implements AutoCloseable {
     private final StoreSettings settings;
     private final Scheduler scheduler;
     private final RouteTable routes;
-    private final org.apache.rocketmq.mqtt.ds.Gateways gateways;
+    private final Gateways gateways;
     private final Bookmarks bookmarks;
     private final Cluster cluster;
     private final ParentTopics parents;
@@ -143,8 +136,6 @@ public final class DataServer implements AutoCloseable {
     private final InterestedNodes interestedNodes;
     private final ArrivalExchange arrivals;
     private final MissedMessageSweep sweep;
-    private final EarlierFormats formats;
-    private final EarlierGateways earlierGateways;
     private volatile String startProblem = ""; // why the current step of the start is not done
     private @Nullable RepeatingTask refreshing;
     private @Nullable ReceiptDesk receipts;
@@ -157,45 +148,7 @@ public final class DataServer implements AutoCloseable {
      * @param bookmarks names with {@code broker/}, {@code buckets/}, {@code feed/}, {@code layout/}, {@code queues/} and
      *     {@code topic} are reserved
      */
-    public record Metadata(
-            RouteTable routes,
-            Bookmarks bookmarks,
-            RetainedStore retained,
-            org.apache.rocketmq.mqtt.ds.Gateways gateways) {
-
-        /** @deprecated use the constructor with the top-level type {@code Gateways} */
-        @Deprecated
-        @SuppressWarnings("InlineMeSuggester")
-        public Metadata(RouteTable routes, Bookmarks bookmarks, RetainedStore retained, Gateways gateways) {
-            this(routes, bookmarks, retained, gateways.present());
-        }
-
-        /** @deprecated use the constructor with the gateways */
-        @Deprecated
-        public Metadata(RouteTable routes, Bookmarks bookmarks, RetainedStore retained) {
-            this(routes, bookmarks, retained, Gateways.of(new SingleNode("alone")));
-        }
-    }
-
-    /** @deprecated use the top-level type of this name */
-    @Deprecated
-    public record Gateways(Nodes nodes, Peers peers, Duties duties) {
-
-        private static Gateways of(SingleNode node) {
-            return new Gateways(node, new NoPeers(), node);
-        }
-
-        public org.apache.rocketmq.mqtt.ds.Gateways present() {
-            return new org.apache.rocketmq.mqtt.ds.Gateways(nodes, peers, duties);
-        }
-    }
-
-    /** @deprecated use the constructor with a tracer */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public DataServer(StoreSettings settings, Metadata metadata, Scheduler scheduler, Stalls stalls, Meters meters) {
-        this(settings, metadata, Scheduler.ofFormer(scheduler), stalls, Tracer.NONE, meters);
-    }
+    public record Metadata(RouteTable routes, Bookmarks bookmarks, RetainedStore retained, Gateways gateways) {}
 
     /** On the real host. */
     public DataServer(
@@ -224,7 +177,6 @@ public final class DataServer implements AutoCloseable {
         this.meters = meters;
         this.routes = metadata.routes();
         this.gateways = metadata.gateways();
-        this.formats = new EarlierFormats(gateways.nodes());
         this.bookmarks = metadata.bookmarks();
         Set<String> closed = settings.topicAccess().closed();
         Set<String> reserved = new HashSet<>(settings.reservedTopics());
@@ -240,9 +192,7 @@ public final class DataServer implements AutoCloseable {
                 this::repair,
                 this::isRouted,
                 this::confirmBoundary,
-                new TrialSends(this::trialQueue, sending.sendTimeout().toMillis(), sending.awaitSlave()),
-                formats::hasFirstEntries,
-                formats::hasLongLogs);
+                new TrialSends(this::trialQueue, sending.sendTimeout().toMillis(), sending.awaitSlave()));
         cluster = new Cluster(
                 host,
                 network,
@@ -272,7 +222,7 @@ public final class DataServer implements AutoCloseable {
                         settings.maxRocksDbLightQueues(),
                         this::mayAnnounceBoundary,
                         scheduler);
-        buckets = new BucketUse(bookmarks, gateways.nodes().self(), runs, boundaries, formats, scheduler, host::nanos);
+        buckets = new BucketUse(bookmarks, gateways.nodes().self(), runs, boundaries, scheduler, host::nanos);
         inspector = new QueueInspector(cluster, buckets, new QueueScanner(cluster, buckets));
         QueuePlacement placement = new QueuePlacement(
                 cluster::lightQueueRoom,
@@ -298,12 +248,9 @@ public final class DataServer implements AutoCloseable {
         cluster.listen(health);
         interestedNodes = new InterestedNodes(routes);
         sweep = new MissedMessageSweep(subscribedQueues, cluster, scheduler, meters);
-        earlierGateways =
-                new EarlierGateways(NoticeProtocol.over(gateways.peers()), gateways.nodes(), gateways.peers());
         arrivals = new ArrivalExchange(
                 gateways.nodes(),
                 gateways.peers(),
-                earlierGateways,
                 interestedNodes,
                 subscribedQueues,
                 sweep,
@@ -315,7 +262,7 @@ public final class DataServer implements AutoCloseable {
         store = new LmqMessageStore(
                 sending,
                 cluster,
-                new LmqMessageStore.Directories(parents, topics, queues, placement, bursts, gateways.nodes(), formats),
+                new LmqMessageStore.Directories(parents, topics, queues, placement, bursts, gateways.nodes()),
                 scheduler,
                 pauses,
                 arrivals,
@@ -332,7 +279,6 @@ public final class DataServer implements AutoCloseable {
                         bookmarks,
                         RouteCopy.of(routes),
                         gateways.nodes(),
-                        formats,
                         gateways.peers()::isLinked,
                         store.barrier(),
                         arrivals::whenAllKnownToPeers,
@@ -361,7 +307,6 @@ public final class DataServer implements AutoCloseable {
                 cluster,
                 parents,
                 topics,
-                formats::awaitsTopics,
                 queues,
                 metadata.bookmarks(),
                 metadata.retained(),
@@ -407,10 +352,9 @@ public final class DataServer implements AutoCloseable {
     /** Messages would wait for the lease of a gateway that has just died. */
     private boolean mayAnnounceBoundary() {
         Nodes nodes = gateways.nodes();
-        return formats.hasAgreements()
-                && nodes.living().stream()
-                        .allMatch(each -> each.name().equals(nodes.self())
-                                || gateways.peers().isLinked(each.name()));
+        return nodes.living().stream()
+                .allMatch(each ->
+                        each.name().equals(nodes.self()) || gateways.peers().isLinked(each.name()));
     }
 
     /** A service that names a light queue creates it, too. */
@@ -452,7 +396,6 @@ public final class DataServer implements AutoCloseable {
             refreshing = scheduler.every(3 * refreshMillis, topics::refresh);
             routes.listen(interestedNodes);
             arrivals.start();
-            earlierGateways.start(arrivals, sweep, scheduler);
             routes.listen(arrivals);
             routes.listen(backend);
             sweep.start(
@@ -481,8 +424,7 @@ public final class DataServer implements AutoCloseable {
         NamespaceOwners owners = cluster.calls().owners();
         for (String topic : new TreeSet<>(owners.ownTopics())) {
             Tenant named = Namespaces.tenantOf(topic);
-            // Members of an earlier release may not answer this, and have no tenants. The feed logs the failure.
-            host.await(owners.tenants().confirmExists(named).handle((exists, fault) -> named), START_TIMEOUT);
+            host.await(owners.tenants().confirmExists(named), START_TIMEOUT);
             if (!owners.knownTenantOf(topic).isDefault()) {
                 throw new GatewayException(
                         Category.FATAL,
@@ -595,7 +537,6 @@ public final class DataServer implements AutoCloseable {
                 cluster,
                 parents,
                 settings.hasPrivateP2p(),
-                formats::hasReplays,
                 wanted,
                 subscribedQueues.memory(),
                 () -> store.appended() + subscribedQueues.arrivalsFromOthers(),
@@ -661,11 +602,6 @@ public final class DataServer implements AutoCloseable {
         return !topics.writableBrokers().isEmpty();
     }
 
-    /** Like {@link #takesMessages}, but also false while only an upgrade keeps this gateway from storing. */
-    public boolean storesMessages() {
-        return health.storing() > 0;
-    }
-
     public boolean hasLightQueues() {
         return cluster.hasLightQueues();
     }
@@ -703,7 +639,7 @@ public final class DataServer implements AutoCloseable {
 
     /** For the launcher. */
     public LeaseNotices leaseNotices() {
-        return new FeedLeaseNotices(cluster, earlierGateways, this::storeNotices, arrivals, subscribedQueues);
+        return new FeedLeaseNotices(cluster, this::storeNotices, arrivals, subscribedQueues);
     }
 
     /** See {@code OpenTopics.problems}. */
@@ -743,7 +679,6 @@ public final class DataServer implements AutoCloseable {
         }
         layout.close();
         buckets.close();
-        earlierGateways.close();
         sweep.close();
         subscribedQueues.close();
         if (routeRequests != null) {

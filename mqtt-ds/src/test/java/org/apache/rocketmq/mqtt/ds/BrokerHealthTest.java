@@ -22,11 +22,14 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
+import org.apache.rocketmq.mqtt.ds.broker.TrialSends;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,13 +42,15 @@ final class BrokerHealthTest {
     private final CountingMeters meters = new CountingMeters();
     private final ScriptedServer server = new ScriptedServer().endsAt(100);
     private final Map<String, String> masters = Map.of("broker-a", server.address());
-    private final Cluster cluster = new Cluster(
-            List.of(server.address()),
-            TestSettings.OPEN,
+    private volatile @Nullable QueueAddress trialQueue;
+    private final Cluster cluster = TestClusters.withTrials(
+            server.address(),
+            new TrialSends(broker -> trialQueue, 20_000, false),
             new InMemoryMetadata(new InMemoryRoutes()),
             scheduler,
             meters);
-    private final TopicDirectory topics = new TopicDirectory(cluster, false, 1, OWN_TOPIC, Set.of(OWN_TOPIC), meters);
+    private final TopicDirectory topics =
+            new TopicDirectory(cluster, TestSettings.topicRules(false), OWN_TOPIC, Set.of(OWN_TOPIC), meters);
     private final AtomicLong nanos = new AtomicLong();
     private final BrokerHealth health = new BrokerHealth(cluster, topics, nanos::get, meters);
 
@@ -68,7 +73,7 @@ final class BrokerHealthTest {
     @Test
     void namesAFullDiskUntilTheBrokerStoresATrialMessage() throws Exception {
         QueueAddress queue = new QueueAddress(broker(), OWN_TOPIC, 0);
-        cluster.calls().sends().tryBrokersIn(broker -> queue, 20_000, false);
+        trialQueue = queue;
         server.answers(
                 RequestCode.SEND_MESSAGE_V2,
                 request -> ScriptedServer.code(
@@ -114,7 +119,7 @@ final class BrokerHealthTest {
     @Test
     void doesNotCountABrokerWhileItDeniesAllSends() throws Exception {
         QueueAddress queue = new QueueAddress(broker(), OWN_TOPIC, 0);
-        cluster.calls().sends().tryBrokersIn(broker -> queue, 20_000, false);
+        trialQueue = queue;
         deny(RequestCode.SEND_MESSAGE_V2);
 
         done(cluster.calls().sends().send(queue, new Content(Map.of(), Payload.EMPTY), 20_000));

@@ -35,6 +35,7 @@ import org.apache.rocketmq.mqtt.ds.broker.CreatedTopics;
 import org.apache.rocketmq.mqtt.ds.broker.OpenTopics;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
 import org.apache.rocketmq.mqtt.ds.replay.LogReplays;
@@ -52,7 +53,7 @@ final class OtherTopicsTest {
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final String nameServer = SharedRocketMq.get().namesrvAddr();
     private final Cluster other =
-            new Cluster(List.of(nameServer), TestSettings.OPEN, metadata, scheduler, new CountingMeters());
+            TestClusters.of(List.of(nameServer), TestSettings.OPEN, metadata, scheduler, new CountingMeters());
     private final TopicAccess access =
             new TopicAccess(TopicAccess.Others.CLOSED_IF_NEW, Set.of(name + "list*"), Set.of());
 

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -481,21 +480,6 @@ final class PublisherOrderTest {
             done(publish(3));
 
             awaitInAnyOrder(subscriber, numbers(4));
-        }
-    }
-
-    @Test
-    void keepsTheOrderWithoutReferencesBesideAGatewayOfAnEarlierRelease() throws Exception {
-        GATEWAYS.cluster().join("earlier", Set.of());
-        try (Subscriber subscriber = b.subscribe(parent + "/#")) {
-            publishAll(50);
-            awaitPayloads(subscriber, numbers(50));
-            done(Stages.all(willsBehindFirst(() -> IntStream.range(1, 10)
-                    .mapToObj(i -> publishWill(i, false, () -> true))
-                    .toList())));
-            assertThat(references()).isZero();
-        } finally {
-            GATEWAYS.cluster().kill("earlier");
         }
     }
 }

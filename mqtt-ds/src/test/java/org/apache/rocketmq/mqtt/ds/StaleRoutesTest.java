@@ -191,7 +191,7 @@ final class StaleRoutesTest {
         try {
             Message command = new Message(first, "open".getBytes(StandardCharsets.UTF_8));
             command.putUserProperty(MessageProperties.TOPIC, first + "/p2p/" + first);
-            service.send(command, PATIENCE.toMillis());
+            service.send(command);
         } finally {
             SdkClients.inBackground(service::shutdown);
         }

@@ -11,16 +11,18 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess.Tls;
-import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
+import org.apache.rocketmq.mqtt.ds.directory.TopicRules;
 import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.apache.rocketmq.mqtt.ds.send.ClientIdUse;
 
-/** Builds the settings of a data server, from the default values of the configuration. */
+/** Builds the settings of a data server. */
 public final class TestSettings {
 
     /** Without access control and TLS. */
     public static final ClusterAccess OPEN = new ClusterAccess("", "", "", Tls.NONE);
+
+    public static final int MAX_FILE_LIGHT_QUEUES = 15_000;
 
     static final int MAX_NUMBERED_TOPICS = 100;
 
@@ -34,7 +36,7 @@ public final class TestSettings {
     private String ownPrefix = "";
     private Set<String> reservedTopics = Set.of();
     private TopicAccess topicAccess = TopicAccess.ALL;
-    private int maxFileLightQueues = LightQueueBudget.DEFAULT_IN_FILES;
+    private int maxFileLightQueues = MAX_FILE_LIGHT_QUEUES;
     private BrokerChoice brokerChoice = BrokerChoice.FIRST_LEVEL;
     private ClientIdUse clientIdUse = ClientIdUse.NONE;
 
@@ -97,6 +99,11 @@ public final class TestSettings {
     public TestSettings awaitingSlave() {
         awaitsSlave = true;
         return this;
+    }
+
+    /** With one consume queue for each new topic, and room for more topics than a test names. */
+    public static TopicRules topicRules(boolean autoCreate) {
+        return new TopicRules(autoCreate, 1, 1_000, Set.of(), Duration.ofSeconds(5));
     }
 
     /** The metadata of a single node. */

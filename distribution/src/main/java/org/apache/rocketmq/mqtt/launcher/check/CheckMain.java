@@ -58,13 +58,7 @@ public final class CheckMain {
             return checkStore(settings, out);
         }
         return switch (ClusterCheck.run(
-                Host.system(),
-                Network.system(),
-                settings.store(),
-                settings.metadata().allowsFormat6(),
-                settings.nameServerSetting(),
-                Map.of(),
-                out)) {
+                Host.system(), Network.system(), settings.store(), settings.nameServerSetting(), Map.of(), out)) {
             case PASSED -> PASSED;
             case TO_BE_CHANGED -> TO_BE_CHANGED;
             case UNREACHABLE -> UNREACHABLE;

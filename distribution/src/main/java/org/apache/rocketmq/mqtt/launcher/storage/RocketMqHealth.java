@@ -33,7 +33,7 @@ record RocketMqHealth(DataServer dataServer, List<String> nameServers) implement
 
     @Override
     public @Nullable String outage() {
-        return dataServer.storesMessages() ? null : "no broker accepts messages: clients cannot publish";
+        return dataServer.takesMessages() ? null : "no broker accepts messages: clients cannot publish";
     }
 
     @Override

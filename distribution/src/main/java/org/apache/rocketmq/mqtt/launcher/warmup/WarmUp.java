@@ -37,6 +37,9 @@ import org.apache.rocketmq.mqtt.ds.Gateways;
 import org.apache.rocketmq.mqtt.ds.StoreSettings;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.broker.memory.MemoryRocketMq;
+import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
+import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
+import org.apache.rocketmq.mqtt.ds.send.ClientIdUse;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +54,9 @@ public final class WarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
 
     private static final int ROUNDS = 160;
+
+    /** So that no filter uses a bucket. */
+    private static final int AMPLE_LIGHT_QUEUES = 100_000;
 
     /** How long the start waits for the warm-up, when all else is done. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -158,7 +164,14 @@ public final class WarmUp {
                 never,
                 never,
                 false,
-                true);
+                true,
+                BrokerChoice.FIRST_LEVEL,
+                AMPLE_LIGHT_QUEUES,
+                true,
+                0,
+                TopicAccess.ALL,
+                ClientIdUse.NONE,
+                0);
     }
 
     private static ConnectSettings serverSettings() {

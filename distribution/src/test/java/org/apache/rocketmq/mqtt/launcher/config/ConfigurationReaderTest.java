@@ -142,7 +142,8 @@ final class ConfigurationReaderTest {
         assertThat(faults())
                 .singleElement()
                 .asString()
-                .endsWith("unknown key (expected: a key of docs/reference/configuration.md; otherwise delete the line)");
+                .endsWith(
+                        "unknown key (expected: a key of docs/reference/configuration.md; otherwise delete the line)");
     }
 
     @Test

@@ -3,11 +3,9 @@ package org.apache.rocketmq.mqtt.launcher.e2e;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.exceptions.MqttSessionExpiredException;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient.Mqtt5Publishes;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
@@ -16,14 +14,11 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.launcher.check.CheckOutput;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,25 +66,6 @@ final class OldLogTest {
                             .isEqualTo(IntStream.range(0, MESSAGES).boxed().toList());
                 }
             }
-        }
-    }
-
-    @Test
-    void isReadyButStoresNothingThatAnEarlierReleaseWouldLose() throws Exception {
-        Map<String, String> keys = Map.of("MQTT_COMPATIBLE_WITH", "5", "MQTT_STORE_TIMEOUT_MS", "4000");
-        try (RocketMqProcess rocketMq = startedBefore(1L << 50, "proxy");
-                GatewayUnderTest gateway = GatewayUnderTest.beside(rocketMq.nameServer(), keys);
-                Device device = new Device(gateway).subscribe(TOPIC)) {
-
-            assertThat(gateway.admin("/readyz")).startsWith("ready").contains("2^50", "remove compatibleWith");
-            assertThat(gateway.metric("mqtt_broker_problems{cause=\"log_too_long\""))
-                    .isOne();
-            assertThat(gateway.metric("mqtt_brokers_storing")).isZero();
-            assertThat(CheckOutput.of(rocketMq.nameServer(), keys).text())
-                    .contains("compatibleWith store nothing there");
-            assertThatThrownBy(() -> device.publish(TOPIC, "refused"))
-                    .as("closed without PUBACK, so that the device sends it again")
-                    .isInstanceOf(MqttSessionExpiredException.class);
         }
     }
 

@@ -263,9 +263,8 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
 
     private void awaitRegistration() {
         DefaultMQAdminExt admin = SdkClients.admin();
-        admin.setNamesrvAddr(nameServer());
         try {
-            admin.start();
+            SdkClients.start(admin, nameServer());
             await().atMost(PATIENCE_SECONDS, SECONDS)
                     .ignoreExceptionsMatching(e -> e instanceof RemotingException || e instanceof MQBrokerException)
                     .until(() -> admin.examineBrokerClusterInfo().getBrokerAddrTable().values().stream()

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
@@ -70,14 +69,12 @@ public final class BackendReader implements RouteListener, AutoCloseable {
     private List<RepeatingTask> tasks = List.of();
     private List<TopicShard> shards = List.of();
 
-    /** @param allAwaitTopics false while a gateway needs a start point also for a level without a topic */
     public BackendReader(
             Set<String> directTopics,
             Duration pullHold,
             Cluster cluster,
             ParentTopics parents,
             TopicDirectory topics,
-            BooleanSupplier allAwaitTopics,
             QueueDirectory queues,
             Bookmarks bookmarks,
             RetainedStore retained,
@@ -101,7 +98,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
         this.levels = new SubscribedLevels(
                 level ->
                         level.equals(parents.defaultTopic()) || cluster.routes().mayExist(level),
-                level -> allAwaitTopics.getAsBoolean() ? exists(topics, level) : CompletableFuture.completedStage(true),
+                level -> exists(topics, level),
                 new LevelChanges(),
                 cluster.host()::nanos);
         this.context = new BackendContext(

@@ -141,7 +141,7 @@ record DispatchStep(List<Dispatch> messages, Form form) {
                 && !InnerBatches.isPart(stored) // it has no log position of its own
                 && references.showsLogOffsets(broker, stored.getTopic())
                 && broker.host().millis() - stored.getStoreTimestamp() < OLDEST_MILLIS;
-        return canBeNamed ? Form.REFERENCE : references.formats().spansQueues() ? Form.BURST : Form.COPY;
+        return canBeNamed ? Form.REFERENCE : Form.BURST;
     }
 
     /** Consecutive messages for one broker that one entry can add. */
@@ -162,16 +162,14 @@ record DispatchStep(List<Dispatch> messages, Form form) {
          *
          * <p>That reader searches only the latest block of each queue, so the entry ends with the block of its first
          * message. See {@code QueueDispatcherTest#endsAReferenceWithTheBlockOfItsFirstMessage}. A handler that goes on
-         * alone searches only its own keys. See {@code QueueDispatcherTest#directAndSubscribedMessagesHaveOneOrder}. A
-         * gateway of an earlier release reads each consume queue by itself. See
-         * {@code QueueDispatcherTest#refersOnlyWithinAQueueWhileAGatewayOfAnEarlierReleaseMayTakeOver}.
+         * alone searches only its own keys. See {@code QueueDispatcherTest#directAndSubscribedMessagesHaveOneOrder}.
          */
         boolean hasRoomFor(Dispatch next, Broker broker, ReferenceStore references) {
             Dispatch first = all.get(0);
             // Without log offsets, the next reader may merge the consume queues differently.
             // (QueueDispatcherTest#keepsTheOrderAcrossQueuesIfPullsMayShowOtherLogOffsets)
-            boolean canSpanQueues = references.formats().spansQueues()
-                    && references.showsLogOffsets(broker, next.stored().getTopic());
+            boolean canSpanQueues =
+                    references.showsLogOffsets(broker, next.stored().getTopic());
             return all.size() < Reference.MOST
                     && bytes + next.message().weight() <= MOST_BYTES
                     && next.isInBlockOf(first)

@@ -136,9 +136,7 @@ final class QueueDispatcher implements QueueHandler {
             // (QueueDispatcherTest#aHandlerThatGoesOnAloneFindsTheEntriesOfBoth).
             finder = each.name().equals(DispatchKeys.ROUTED)
                     ? Dispatch.Finder.ROUTED
-                    : handlers.size() > 1 && store.references().formats().joinsHandlers()
-                            ? Dispatch.Finder.BOTH
-                            : Dispatch.Finder.DIRECT;
+                    : handlers.size() > 1 ? Dispatch.Finder.BOTH : Dispatch.Finder.DIRECT;
             handled = handled.thenCombine(((Router) each).handle(stored, again, this), (one, other) -> null);
         }
         Message unrouted = batch == null || batch.retained == null ? null : batch.retained.ifUnrouted(stored);
@@ -497,7 +495,7 @@ final class QueueDispatcher implements QueueHandler {
             return assignment.isSure();
         }
         Broker home = store.references().homeOf(first.message());
-        return assignment.isSure() && home != null && home.acceptsSends();
+        return assignment.isSure() && home != null && home.takesMessages();
     }
 
     private CompletionStage<Void> copyAll(List<Dispatch> messages) {

@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,12 +23,6 @@ final class ShardCheckpoints {
 
     private final Map<String, Checkpoint> current = new LinkedHashMap<>();
     private final Map<String, Long> saved = new LinkedHashMap<>();
-
-    private final BooleanSupplier savesFirstEntries;
-
-    ShardCheckpoints(BooleanSupplier savesFirstEntries) {
-        this.savesFirstEntries = savesFirstEntries;
-    }
 
     /** Takes over the checkpoints of the previous assignment: those among {@code found} of the shard's topics. */
     void load(Map<String, Long> found, String handler, Predicate<String> topics) {
@@ -132,7 +125,7 @@ final class ShardCheckpoints {
         saved.keySet().forEach(name -> changes.put(name, NONE));
         current.forEach((name, each) -> {
             changes.put(name, each.toSave());
-            changes.put(name + FIRST_ENTRY, savesFirstEntries.getAsBoolean() ? each.firstEntry : NONE);
+            changes.put(name + FIRST_ENTRY, each.firstEntry);
         });
         changes.entrySet().removeIf(entry -> entry.getValue().equals(saved.getOrDefault(entry.getKey(), NONE)));
         return changes;

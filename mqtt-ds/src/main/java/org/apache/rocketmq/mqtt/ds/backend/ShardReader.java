@@ -31,7 +31,7 @@ final class ShardReader implements ShardAssignment {
     private static final long PAUSE_MILLIS = 500;
     private static final long KEEP_NANOS = 10_000_000_000L;
 
-    /** Deletions at a time. The metadata of an earlier release can have a start point for each device. */
+    /** Deletions at a time. Metadata that an earlier release has stored can have a start point for each device. */
     private static final int MOST_FORGETTING = 8;
 
     private final BackendContext context;
@@ -64,7 +64,7 @@ final class ShardReader implements ShardAssignment {
         this.subscribed = context.subscribed();
         this.inShard = inShard;
         this.sure = sure;
-        this.checkpoints = new ShardCheckpoints(context.cluster()::savesFirstEntries);
+        this.checkpoints = new ShardCheckpoints();
         this.saver = new CheckpointSaver(
                 checkpoints,
                 this,

@@ -113,7 +113,7 @@ public final class TopicFollower implements Duty {
     private final class Assignment implements ShardAssignment {
 
         private final BooleanSupplier sure;
-        private final ShardCheckpoints checkpoints = new ShardCheckpoints(cluster::savesFirstEntries);
+        private final ShardCheckpoints checkpoints = new ShardCheckpoints();
         private final CheckpointSaver saver = new CheckpointSaver(
                 checkpoints, this, duty(), bookmarks, cluster::refreshSlaves, owner, pullTerms.warnings());
         private final TopicReaders readers;

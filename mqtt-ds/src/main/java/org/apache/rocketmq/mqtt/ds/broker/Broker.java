@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
@@ -15,7 +14,6 @@ import org.apache.rocketmq.mqtt.ds.broker.health.Outage;
 import org.apache.rocketmq.mqtt.ds.broker.health.RefusedRequests;
 import org.apache.rocketmq.mqtt.ds.broker.health.Symptoms;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
-import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState.Room;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogDoubts;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogStart;
@@ -77,7 +75,6 @@ public final class Broker {
     volatile boolean hasDuplication;
     volatile @Nullable GatewayException denial;
     volatile @Nullable Long unansweredSendNanos; // when the latest send failed that the master may still store
-    volatile BooleanSupplier hasLongLogs = () -> true; // whether all gateways can read offsets from 2^50 on
     volatile boolean rebuildsQueues; // as the last QueueRebuildCheck found
     volatile @Nullable String outdatedMaster; // the address of a server that has shown an earlier epoch as the master
 
@@ -323,20 +320,6 @@ public final class Broker {
         return outdated != null && outdated.equals(address());
     }
 
-    /** Like {@link #takesMessages}, but also false while only an upgrade keeps this gateway from storing there. */
-    public boolean acceptsSends() {
-        return takesMessages() && hasLogPositions();
-    }
-
-    /** Whether each gateway could find further messages in its log. Otherwise none are stored there. */
-    boolean hasLogPositions() {
-        return logRoom() != Room.NONE;
-    }
-
-    Room logRoom() {
-        return logState().room(hasLongLogs.getAsBoolean());
-    }
-
     /** Why the broker refuses to tell where its log ends, without which nothing is sent there; null if it tells. */
     public @Nullable GatewayException denial() {
         return denial;
@@ -344,11 +327,9 @@ public final class Broker {
 
     /** Whether subscribers can read the messages that the broker stores now, as far as is known. */
     public boolean delivers() {
-        return fillsLightQueues() && hasLogPositions();
-    }
-
-    boolean fillsLightQueues() {
-        return capabilities().hasLightQueues() && !index.isStalled();
+        return capabilities().hasLightQueues()
+                && !index.isStalled()
+                && !logState().isExhausted();
     }
 
     /** With RocksDB, the queues get the messages of a write batch one after another, not in the order of the log. */

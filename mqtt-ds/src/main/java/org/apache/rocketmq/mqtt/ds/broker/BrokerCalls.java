@@ -11,8 +11,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -47,7 +45,6 @@ public final class BrokerCalls {
     public static final long HELD_PULL_GRACE_MILLIS = 8_000;
 
     final BrokerConnections connections;
-    volatile BooleanSupplier isHopeless = () -> false;
     volatile boolean givesUpMessages;
     private final BrokerAdmin admin;
     private final KeyIndex keys;
@@ -63,9 +60,8 @@ public final class BrokerCalls {
     private final Map<Broker, QueueEnds> ends = new ConcurrentHashMap<>();
     private volatile NamespaceOwners owners;
 
-    private volatile Repair repair;
-
-    private volatile BiPredicate<String, TopicName> routed;
+    private final Repair repair;
+    private final BiPredicate<String, TopicName> routed;
 
     /** Corrects the answer to a pull from a light queue, before any reader sees it. */
     @FunctionalInterface
@@ -95,16 +91,6 @@ public final class BrokerCalls {
         owners = wanted;
     }
 
-    /** For plug-ins: replaces {@link ClusterHooks#repair}. To be called before the first request. */
-    public void repairWith(Repair wanted) {
-        repair = wanted;
-    }
-
-    /** For plug-ins: replaces {@link ClusterHooks#isRouted}. To be called before the first request. */
-    public void routeIf(BiPredicate<String, TopicName> test) {
-        routed = test;
-    }
-
     /** Whether a message of a service in this RocketMQ topic is sure to reach all filters that match its MQTT topic. */
     public boolean isRouted(String storedIn, TopicName topic) {
         return routed.test(storedIn, topic);
@@ -125,11 +111,6 @@ public final class BrokerCalls {
 
     public Markers boundaryMarkers() {
         return boundaryMarkers;
-    }
-
-    /** For plug-ins: replaces {@link ClusterHooks#confirmBoundary}. To be called before the first request. */
-    public void confirmBoundariesWith(Function<Broker, CompletionStage<Void>> check) {
-        sends.boundaryCheck = check;
     }
 
     /**
@@ -181,11 +162,6 @@ public final class BrokerCalls {
 
     public SendCalls sends() {
         return sends;
-    }
-
-    /** Whether messages should not wait for a broker: none answers this gateway, and others take over its clients. */
-    public boolean isHopeless() {
-        return isHopeless.getAsBoolean();
     }
 
     /** Whether others take over the work of this gateway, so that no message should wait for a broker that is silent. */

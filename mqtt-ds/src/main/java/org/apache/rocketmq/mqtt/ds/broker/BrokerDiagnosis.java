@@ -48,7 +48,7 @@ final class BrokerDiagnosis {
         if (!refused.isEmpty()) {
             problems.add(problem(broker, Cause.REFUSES_READS, String.join("; ", refused)));
         }
-        if (broker.logRoom() != Room.AMPLE) {
+        if (broker.logState().room() != Room.AMPLE) {
             problems.add(ofLog(broker));
         }
         List<Replica> slaves = broker.slaves();
@@ -60,10 +60,8 @@ final class BrokerDiagnosis {
 
     /** For a broker with little or no room in its log. */
     static BrokerProblem ofLog(Broker broker) {
-        Room room = broker.logRoom();
-        Cause cause = room == Room.NONE ? Cause.LOG_TOO_LONG : Cause.LOG_NEARS_LIMIT;
-        boolean isOfUpgrade = broker.logState().room(true) != room;
-        return problem(broker, cause, isOfUpgrade ? "2^50 bytes for releases before 2.2.0" : "8,192 log generations");
+        Cause cause = broker.logState().isExhausted() ? Cause.LOG_TOO_LONG : Cause.LOG_NEARS_LIMIT;
+        return problem(broker, cause, "8,192 log generations");
     }
 
     private static BrokerProblem problem(Broker broker, Cause cause, String detail) {

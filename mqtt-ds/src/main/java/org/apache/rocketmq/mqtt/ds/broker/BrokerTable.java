@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.jspecify.annotations.Nullable;
@@ -26,18 +25,13 @@ final class BrokerTable {
     private final CommitLogStateStore store;
     private final Map<String, Broker> brokers = new ConcurrentHashMap<>();
 
-    private final BooleanSupplier hasLongLogs;
-
-    BrokerTable(Host host, CommitLogStateStore store, BooleanSupplier hasLongLogs) {
-        this.hasLongLogs = hasLongLogs;
+    BrokerTable(Host host, CommitLogStateStore store) {
         this.host = host;
         this.store = store;
     }
 
     private Broker newBroker(String name, String address) {
-        Broker broker = new Broker(host, name, address, store.find(name));
-        broker.hasLongLogs = hasLongLogs;
-        return broker;
+        return new Broker(host, name, address, store.find(name));
     }
 
     /** Adds the brokers of the last run. They have no address until the name server lists them. */

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
@@ -64,7 +63,6 @@ public final class Cluster implements AutoCloseable {
     private final AsyncRemotingClient names;
     private final NameServerCalls nameServer;
     private final BrokerCalls calls;
-    private volatile BooleanSupplier savesFirstEntries;
     private final UnavailableBrokers unavailable;
     private final CommitLogTracker commitLogs;
     private final CommitLogStateStore store;
@@ -89,45 +87,6 @@ public final class Cluster implements AutoCloseable {
     private volatile @Nullable RepeatingTask watching;
     private volatile @Nullable RepeatingTask confirming;
 
-    /** On the real host, with the default budget for brokers that keep light queues in files. */
-    public Cluster(
-            List<String> nameServers, ClusterAccess access, Bookmarks bookmarks, Scheduler scheduler, Meters meters) {
-        this(
-                Host.system(),
-                Network.system(),
-                nameServers,
-                access,
-                LightQueueBudget.DEFAULT_IN_FILES,
-                0,
-                ClusterHooks.none(),
-                bookmarks,
-                scheduler,
-                meters);
-    }
-
-    /** @deprecated use the constructor that takes a host */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public Cluster(
-            List<String> nameServers,
-            ClusterAccess access,
-            int maxFileLightQueues,
-            Bookmarks bookmarks,
-            Scheduler scheduler,
-            Meters meters) {
-        this(
-                Host.system(),
-                Network.system(),
-                nameServers,
-                access,
-                maxFileLightQueues,
-                0,
-                ClusterHooks.none(),
-                bookmarks,
-                scheduler,
-                meters);
-    }
-
     /**
      * @param maxRocksDbLightQueues the setting from which brokers with RocksDB get a boundary; 0: none
      * @param bookmarks stores the state of the commit logs, the created topics and light queues, for all nodes
@@ -145,7 +104,6 @@ public final class Cluster implements AutoCloseable {
             Meters meters) {
         this.nameServers = List.copyOf(nameServers);
         this.scheduler = scheduler;
-        this.savesFirstEntries = hooks.savesFirstEntries();
         RequestCounters requests = new RequestCounters(meters);
         sends = new AsyncRemotingClient(
                 host,
@@ -165,7 +123,7 @@ public final class Cluster implements AutoCloseable {
         unavailable.tryWith(calls.sends()::trial);
         unavailable.onReturn(calls.sharedPulls::failOutdated);
         store = new CommitLogStateStore(bookmarks);
-        brokers = new BrokerTable(host, store, hooks.hasLongLogs());
+        brokers = new BrokerTable(host, store);
         missing = new MissingBrokers(bookmarks, brokers);
         choice = new ClusterChoice(access.cluster());
         routes = new TopicRoutes(nameServer, brokers, choice, calls);
@@ -327,11 +285,6 @@ public final class Cluster implements AutoCloseable {
         return budgets.wideBucketsDue(broker, mostNames);
     }
 
-    /** For plug-ins: replaces {@code maxRocksDbLightQueues} of the constructor. */
-    public void warnBeforeBoundaries(int mostNames) {
-        budgets.mostNames = mostNames;
-    }
-
     /** Also those that are not listed. */
     public Collection<Broker> allBrokers() {
         return brokers.all();
@@ -398,16 +351,6 @@ public final class Cluster implements AutoCloseable {
                                 .handle((answer, fault) -> fault == null && answering.add(broker)))
                         .toList())
                 .thenApply(done -> answering);
-    }
-
-    /** For plug-ins: replaces {@link ClusterHooks#savesFirstEntries}. */
-    public void saveFirstEntriesIf(BooleanSupplier isAllowed) {
-        savesFirstEntries = isAllowed;
-    }
-
-    /** Whether the checkpoints of its readers name the first entry of each consume queue. */
-    public boolean savesFirstEntries() {
-        return savesFirstEntries.getAsBoolean();
     }
 
     /** See {@link SlaveProgress}. */
@@ -524,13 +467,10 @@ public final class Cluster implements AutoCloseable {
                 || possible.stream().anyMatch(broker -> broker.capabilities().hasLightQueues());
     }
 
-    /**
-     * Whether a broker has light queues and still adds new messages to them. True if no broker is known. A log that is too
-     * long for earlier releases does not count: their upgrade waits for this gateway to be ready.
-     */
+    /** Whether a broker has light queues and still adds new messages to them. True if no broker is known. */
     public boolean delivers() {
         Collection<Broker> possible = possible();
-        return possible.isEmpty() || possible.stream().anyMatch(Broker::fillsLightQueues);
+        return possible.isEmpty() || possible.stream().anyMatch(Broker::delivers);
     }
 
     public List<Finding> findings() {

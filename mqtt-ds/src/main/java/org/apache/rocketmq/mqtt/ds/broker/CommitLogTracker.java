@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -83,20 +82,11 @@ public final class CommitLogTracker {
         this.listener = listener;
     }
 
-    /** @deprecated has no effect: each new master starts a generation */
-    @Deprecated
-    public void shareWith(BooleanSupplier otherGateways) {}
-
     /**
      * Asks all brokers, after this call. Waits for slow ones. A broker that has failed keeps the last mark that it reported, which is not behind any new message, and later calls do not wait for it until it has answered.
      */
     public CompletionStage<StartPoint> refreshAll() {
         return refreshAll(broker -> true);
-    }
-
-    /** The same as {@link #refreshAll}. */
-    public CompletionStage<StartPoint> refreshMarks() {
-        return refreshAll();
     }
 
     /** Like {@link #refreshAll} without a caller who needs the answers: costly requests are rare. */
@@ -256,7 +246,7 @@ public final class CommitLogTracker {
     }
 
     private void logRoom(Broker broker) {
-        Room room = broker.logRoom();
+        Room room = broker.logState().room();
         if (loggedRooms.put(broker, room) != room && room != Room.AMPLE) {
             BrokerProblem problem = BrokerDiagnosis.ofLog(broker);
             LOG.atLevel(problem.isError() ? Level.ERROR : Level.WARN).log(problem.text());

@@ -24,11 +24,6 @@ public final class InterruptedSends {
         this.host = host;
     }
 
-    /** For plug-ins. */
-    public InterruptedSends() {
-        this(Host.system());
-    }
-
     void connectionEnded() {
         ended.incrementAndGet();
     }

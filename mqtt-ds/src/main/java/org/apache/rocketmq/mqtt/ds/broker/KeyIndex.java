@@ -187,11 +187,6 @@ public final class KeyIndex {
         }
     }
 
-    /** For plug-ins; the gateway needs all {@link #settings}. */
-    public CompletionStage<Boolean> indexesKeys(Broker broker) {
-        return settings(broker).thenApply(Settings::indexesKeys);
-    }
-
     public CompletionStage<Settings> settings(Broker broker) {
         return connections
                 .callMaster(connections.sends, broker, RequestCode.GET_BROKER_CONFIG, null)

@@ -53,9 +53,9 @@ final class LightQueueBudgets {
     private final BrokerFactsCalls calls;
     private final LightQueueCensus census;
     private final int maxInFiles;
+    private final int mostNames;
     private final Scheduler scheduler;
     private final AtomicBoolean isUpdating = new AtomicBoolean(true); // until the start
-    volatile int mostNames;
     private volatile boolean hasNews;
     private volatile boolean closed;
     private long lastOwn; // owned by the update, like the next fields
@@ -88,7 +88,8 @@ final class LightQueueBudgets {
         });
     }
 
-    /** @param hadEarlierRun whether a release without a census may have created queues */
+    /** @param hadEarlierRun whether the metadata is older than this start. If it has no census, that is from before
+     * the first release that stored one */
     CompletionStage<Void> start(RouteTable routes, boolean hadEarlierRun) {
         return census.load()
                 .thenCompose(isStored -> {

@@ -31,7 +31,6 @@ public record MasterProbe(Cluster cluster) implements BrokerProbe {
 
     @Override
     public void giveUpMessages(boolean isWanted) {
-        cluster.calls().isHopeless = () -> isWanted && cluster.answering().isEmpty();
         cluster.calls().givesUpMessages = isWanted;
         if (isWanted) {
             // A message is sent on a quiet connection, shortly before the gateway steps back. The message cannot fail

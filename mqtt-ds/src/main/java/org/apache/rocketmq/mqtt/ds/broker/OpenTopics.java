@@ -30,7 +30,7 @@ public final class OpenTopics {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenTopics.class);
 
-    /** Of the records, and of the bookmarks of {@link CreatedTopics}, which earlier releases have too. */
+    /** Of the records, and of the bookmarks of {@link CreatedTopics}, which metadata from before these records has too. */
     private static final String PREFIX = "topic";
 
     /** Stays when the topic is deleted: an operator, or a broker that gets a message, may create it again. */

@@ -51,9 +51,9 @@ public final class SendCalls {
             new MapMaker().weakValues().makeMap();
     private final LogThrottle rightTrials;
     private volatile @Nullable Function<Broker, NewLightQueues> newQueuesOf;
-    private volatile TrialSends trials;
+    private final TrialSends trials;
     /** See {@link ClusterHooks#confirmBoundary}. */
-    volatile Function<Broker, CompletionStage<Void>> boundaryCheck;
+    final Function<Broker, CompletionStage<Void>> boundaryCheck;
 
     /** @param properties include UNIQ_KEY */
     public record Content(Map<String, String> properties, Payload body) {}
@@ -64,18 +64,7 @@ public final class SendCalls {
         this.connections = connections;
         this.tallies = new Tallies(connections.host, connections.sends::loopOfCaller);
         this.rightTrials = LogThrottle.everyTenSeconds(connections.host::nanos);
-        this.monitor = new SendMonitor(connections.unavailable);
-        if (trials.needsSlave()) {
-            monitor.requireSlave();
-        }
-    }
-
-    /** For plug-ins: replaces {@link ClusterHooks#trials}. */
-    public void tryBrokersIn(Function<Broker, @Nullable QueueAddress> queues, long timeoutMillis, boolean needsSlave) {
-        if (needsSlave) {
-            monitor.requireSlave();
-        }
-        trials = new TrialSends(queues, timeoutMillis, needsSlave);
+        this.monitor = new SendMonitor(connections.unavailable, trials.needsSlave());
     }
 
     /** The thread that sends for all threads without a connection of their own, and gets the answers. */
@@ -102,13 +91,12 @@ public final class SendCalls {
 
     /** Whether a broker stores a {@linkplain TrialSends trial message}. */
     CompletionStage<Boolean> trial(Broker broker) {
-        TrialSends wanted = trials;
-        QueueAddress queue = wanted.queues().apply(broker);
+        QueueAddress queue = trials.queues().apply(broker);
         if (queue == null) {
             return CompletableFuture.completedStage(true);
         }
         Map<String, String> properties = RequestHeaders.trialProperties(connections.keys.next());
-        return sendOne(queue, properties, TRIAL_BODY, wanted.timeoutMillis()).thenApply(response -> {
+        return sendOne(queue, properties, TRIAL_BODY, trials.timeoutMillis()).thenApply(response -> {
             if (response.result() == SendResult.NOT_PERMITTED) {
                 connections.unavailable.leaveOut(queue.broker(), Failure.denied(response.detail()), response.detail());
                 return false;
@@ -122,7 +110,7 @@ public final class SendCalls {
      * message has light queues and the broker's index stands still.
      */
     public CompletionStage<SendResponse> send(QueueAddress queue, Content message, long timeoutMillis) {
-        if (mayLackPositions(queue.broker())) {
+        if (queue.broker().logState().isExhausted()) {
             return withoutPosition(queue.broker());
         }
         String lightQueues = message.properties().get(MessageProperties.DISPATCH_LIST);
@@ -150,15 +138,9 @@ public final class SendCalls {
                 .whenComplete((response, fault) -> broker.boundaryState().endSend());
     }
 
-    private static boolean mayLackPositions(Broker broker) {
-        return broker.hasFirstMark() ? !broker.hasLogPositions() : !broker.hasLongLogs.getAsBoolean();
-    }
-
-    private <T> CompletionStage<T> withoutPosition(Broker broker) {
-        return broker.hasFirstMark()
-                ? CompletableFuture.failedStage(AsyncRemotingClient.notSent(
-                        BrokerDiagnosis.ofLog(broker).text()))
-                : connections.hold(broker, "may have a log that is too long for earlier releases");
+    private static <T> CompletionStage<T> withoutPosition(Broker broker) {
+        return CompletableFuture.failedStage(
+                AsyncRemotingClient.notSent(BrokerDiagnosis.ofLog(broker).text()));
     }
 
     /** The send of a gateway without a lease can arrive behind a boundary of which it has not known. */
@@ -192,7 +174,7 @@ public final class SendCalls {
      */
     public CompletionStage<List<SendResponse>> sendBatch(
             QueueAddress queue, List<Content> messages, long timeoutMillis) {
-        if (mayLackPositions(queue.broker())) {
+        if (queue.broker().logState().isExhausted()) {
             return withoutPosition(queue.broker());
         }
         Map<String, String> added = queue.broker().capabilities().sends().addedProperties();

@@ -13,15 +13,12 @@ final class SendMonitor {
     private static final long LATE_NANOS = 1_000_000_000L;
 
     private final UnavailableBrokers unavailable;
-    private volatile boolean needsSlave;
+    private final boolean needsSlave;
 
-    SendMonitor(UnavailableBrokers unavailable) {
+    /** @param needsSlave whether a broker whose slaves confirm no messages counts as one that cannot store */
+    SendMonitor(UnavailableBrokers unavailable, boolean needsSlave) {
+        this.needsSlave = needsSlave;
         this.unavailable = unavailable;
-    }
-
-    /** From now on, a broker whose slaves confirm no messages counts as one that cannot store. */
-    void requireSlave() {
-        needsSlave = true;
     }
 
     boolean needsSlave() {

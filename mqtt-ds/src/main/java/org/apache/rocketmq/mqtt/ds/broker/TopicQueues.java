@@ -36,13 +36,6 @@ public record TopicQueues(List<QueueAddress> readable, List<QueueAddress> writab
         return home(hash, hash, Set.of());
     }
 
-    /** @deprecated use {@link #home(int, int, Set)} */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public @Nullable QueueAddress home(int brokerHash, int queueHash) {
-        return home(brokerHash, queueHash, Set.of());
-    }
-
     /**
      * The same with one hash that selects the broker, and another that selects its queue.
      *

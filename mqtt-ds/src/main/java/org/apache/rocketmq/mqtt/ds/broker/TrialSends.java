@@ -10,7 +10,4 @@ import org.jspecify.annotations.Nullable;
  * @param queues returns a queue of a broker that no client or service reads; null if the broker needs no trial
  * @param needsSlave whether a message counts as stored only if a slave has confirmed it
  */
-public record TrialSends(Function<Broker, @Nullable QueueAddress> queues, long timeoutMillis, boolean needsSlave) {
-
-    static final TrialSends NONE = new TrialSends(broker -> null, 0, false);
-}
+public record TrialSends(Function<Broker, @Nullable QueueAddress> queues, long timeoutMillis, boolean needsSlave) {}

@@ -23,7 +23,7 @@ public final class Boundaries implements BucketUse.Follower {
     /**
      * @param budget names of light queues at a broker that keeps them in its heap; 0 for no limit. The gateway follows the
      *     boundaries that others set in any case
-     * @param mayAnnounce whether all gateways know boundaries, and seem to run
+     * @param mayAnnounce whether all gateways seem to run
      */
     public Boundaries(
             Cluster cluster,

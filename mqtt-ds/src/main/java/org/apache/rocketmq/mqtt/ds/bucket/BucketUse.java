@@ -13,7 +13,6 @@ import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
-import org.apache.rocketmq.mqtt.ds.internal.WritableFormats;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>A sender sets a bookmark, and writes to buckets when each of the {@link BucketReaders} has seen it or lost its lease. A
  * reader in doubt reads the buckets too, which is always correct. The use never ends, because buckets keep their messages.
  *
- * <p>Earlier releases and stores of plug-ins have no such list. With them, a sender also waits for longer than a reader
+ * <p>Stores of plug-ins have no such list. With them, a sender also waits for longer than a reader
  * trusts the absence of the bookmark. Thread-safe.
  */
 public final class BucketUse implements AutoCloseable {
@@ -43,7 +42,6 @@ public final class BucketUse implements AutoCloseable {
     private static final long KNOWN_TO_ALL = 2;
 
     private final Bookmarks bookmarks;
-    private final WritableFormats formats;
     private final @Nullable BucketReaders readers;
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
@@ -78,12 +76,10 @@ public final class BucketUse implements AutoCloseable {
             String node,
             @Nullable RouteCopy runs,
             @Nullable Follower follower,
-            WritableFormats formats,
             Scheduler scheduler,
             LongSupplier nanoClock) {
         this.bookmarks = bookmarks;
         this.follower = follower;
-        this.formats = formats;
         this.readers = runs == null ? null : new BucketReaders(bookmarks, BOOKMARK, node, runs);
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
@@ -132,7 +128,7 @@ public final class BucketUse implements AutoCloseable {
             begin();
         }
         long asked = nanoClock.getAsLong();
-        boolean needsTime = readers == null || !formats.hasAgreements();
+        boolean needsTime = readers == null;
         CompletionStage<Map<String, Long>> loading = Stages.invoke(() -> bookmarks.load(BOOKMARK));
         CompletionStage<Boolean> followed =
                 follower == null ? CompletableFuture.completedStage(false) : follower.follow(loading);
@@ -175,11 +171,8 @@ public final class BucketUse implements AutoCloseable {
         });
     }
 
-    /** Makes {@link #mayWrite} true after a few seconds. Returns false if a gateway cannot read buckets. */
-    boolean begin() {
-        if (!formats.hasBuckets()) {
-            return false;
-        }
+    /** Makes {@link #mayWrite} true after a few seconds.  */
+    void begin() {
         if (!isAnnouncing.getAndSet(true)) {
             change(NONE, ANNOUNCED).whenComplete((isFirst, fault) -> {
                 if (fault == null) {
@@ -194,7 +187,6 @@ public final class BucketUse implements AutoCloseable {
                 }
             });
         }
-        return true;
     }
 
     private void onKnownToAll() {

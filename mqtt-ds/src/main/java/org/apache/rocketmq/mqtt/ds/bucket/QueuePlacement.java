@@ -95,10 +95,11 @@ public final class QueuePlacement {
 
     boolean beginBucketsIfDue() {
         LightQueueRoom now = room.get();
-        return now != LightQueueRoom.AMPLE
-                && !buckets.mayWrite()
-                && buckets.begin()
-                && (now == LightQueueRoom.NONE || entriesBeforeWait.get() <= 0);
+        if (now == LightQueueRoom.AMPLE || buckets.mayWrite()) {
+            return false;
+        }
+        buckets.begin();
+        return now == LightQueueRoom.NONE || entriesBeforeWait.get() <= 0;
     }
 
     /** Whether a message needs no {@link #prepare}. */

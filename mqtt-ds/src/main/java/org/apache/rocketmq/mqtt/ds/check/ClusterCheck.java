@@ -12,8 +12,6 @@ import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.StoreSettings;
-import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
-import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState.Room;
 import org.apache.rocketmq.mqtt.ds.broker.trial.ClusterInspection;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts.Server;
@@ -34,7 +32,6 @@ public final class ClusterCheck {
     private final StoreSettings settings;
     private final NameServers nameServers;
     private final ClusterInspection inspection;
-    private final boolean hasLongLogs;
     private final Map<Server, BrokerFacts> facts = new LinkedHashMap<>();
     private final List<Section> sections = new ArrayList<>();
     private final Map<String, Denial> denied = new LinkedHashMap<>(); // by cluster
@@ -47,9 +44,7 @@ public final class ClusterCheck {
     }
 
     /** @param inspection uses all name servers that answer */
-    private ClusterCheck(
-            StoreSettings settings, NameServers nameServers, ClusterInspection inspection, boolean hasLongLogs) {
-        this.hasLongLogs = hasLongLogs;
+    private ClusterCheck(StoreSettings settings, NameServers nameServers, ClusterInspection inspection) {
         this.settings = settings;
         this.nameServers = nameServers;
         this.inspection = inspection;
@@ -58,7 +53,6 @@ public final class ClusterCheck {
     /**
      * Prints what it finds, and the necessary changes. Does not change settings.
      *
-     * @param hasLongLogs whether {@code compatibleWith} allows offsets from 2^50 on
      * @param nameServerSetting what the user has to change for other name servers
      * @param warnings about the configuration, by key
      */
@@ -66,7 +60,6 @@ public final class ClusterCheck {
             Host host,
             Network network,
             StoreSettings store,
-            boolean hasLongLogs,
             String nameServerSetting,
             Map<String, String> warnings,
             PrintStream out) {
@@ -77,7 +70,7 @@ public final class ClusterCheck {
         }
         try (ClusterInspection inspection =
                 new ClusterInspection(host, network, nameServers.answering(), store.access())) {
-            Report report = new ClusterCheck(store, nameServers, inspection, hasLongLogs).report(warnings);
+            Report report = new ClusterCheck(store, nameServers, inspection).report(warnings);
             report.lines().forEach(out::println);
             out.flush();
             return report.hasPassed() ? Result.PASSED : Result.TO_BE_CHANGED;
@@ -130,25 +123,8 @@ public final class ClusterCheck {
         if (known.server().isMaster() && settings.awaitSlave()) {
             rows.add(slavesOf(known).isEmpty() ? row(SLAVE, Finding.noSlave(known.server())) : Row.passed(SLAVE));
         }
-        if (known.server().isMaster() && !hasLongLogs) {
-            Answers.to(() -> inspection.logEnd(known.server()))
-                    .flatMap(ClusterCheck::logRow)
-                    .ifPresent(rows::add);
-        }
         tryRequests(known, Finding.allowDelivery(findings), rows);
         return new Section("broker " + known.server() + ", RocketMQ " + known.versionText(), rows);
-    }
-
-    /** Only a warning, because the gateway must start to finish the upgrade. */
-    private static Optional<Row> logRow(long end) {
-        Room room = CommitLogState.UNKNOWN.reaching(end, 0).room(false);
-        return room == Room.AMPLE
-                ? Optional.empty()
-                : Optional.of(Row.warning(
-                        "a commit log below 2^50 bytes",
-                        "it has " + end + ", so gateways with compatibleWith "
-                                + (room == Room.NONE ? "store" : "will soon store")
-                                + " nothing there: see docs/operation/upgrade.md#long-commit-logs"));
     }
 
     private Optional<Long> lightQueueCount(BrokerFacts known) {

@@ -26,10 +26,6 @@ public record ParentTopics(String defaultTopic, Set<String> reserved, Set<String
         closed = Set.copyOf(closed);
     }
 
-    public ParentTopics(String defaultTopic, Set<String> reserved) {
-        this(defaultTopic, reserved, Set.of());
-    }
-
     public String of(TopicName topic) {
         return of(topic.value());
     }

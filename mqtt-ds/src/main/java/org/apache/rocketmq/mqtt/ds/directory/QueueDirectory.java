@@ -28,10 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record QueueDirectory(RouteTable routes, boolean hasPrivateP2p) {
 
-    public QueueDirectory(RouteTable routes) {
-        this(routes, false);
-    }
-
     public RouteLookup lookup() {
         return RouteLookup.of(routes);
     }

@@ -66,23 +66,6 @@ public final class TopicDirectory {
     private final Set<String> requested = ConcurrentHashMap.newKeySet(); // waiting or claimed, and not yet in use
     private final Set<String> rechecked = ConcurrentHashMap.newKeySet(); // with a look-up in progress
 
-    /** With the default limits. */
-    public TopicDirectory(
-            Cluster cluster,
-            boolean autoCreate,
-            int queuesOfNewTopic,
-            String defaultTopic,
-            Set<String> ownTopics,
-            Meters meters) {
-        this(
-                cluster,
-                new TopicRules(
-                        autoCreate, queuesOfNewTopic, TopicRules.DEFAULT_MAX_NUMBERED, Set.of(), Duration.ofSeconds(5)),
-                defaultTopic,
-                ownTopics,
-                meters);
-    }
-
     /** @param ownTopics those that the gateway requires, with the default topic; created regardless of the limits, in each namespace that needs them */
     public TopicDirectory(
             Cluster cluster, TopicRules rules, String defaultTopic, Set<String> ownTopics, Meters meters) {

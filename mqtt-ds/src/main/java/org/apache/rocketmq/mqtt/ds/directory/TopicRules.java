@@ -12,7 +12,4 @@ import java.util.Set;
  * @param unlimited topics that an operator has named, so that no limit applies
  * @param patience half of the time to store a message: so long it may wait for a new topic
  */
-public record TopicRules(boolean autoCreate, int queues, int maxNumbered, Set<String> unlimited, Duration patience) {
-
-    public static final int DEFAULT_MAX_NUMBERED = 1_000;
-}
+public record TopicRules(boolean autoCreate, int queues, int maxNumbered, Set<String> unlimited, Duration patience) {}

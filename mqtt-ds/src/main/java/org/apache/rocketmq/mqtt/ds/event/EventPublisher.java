@@ -96,19 +96,6 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
         });
     }
 
-    /** @deprecated use the constructor that takes a host */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public EventPublisher(
-            SystemMessages messages,
-            RouteTable routes,
-            Gateways gateways,
-            @Nullable FigureSource figures,
-            Scheduler scheduler,
-            Meters meters) {
-        this(messages, routes, gateways, figures, scheduler, meters, Host.system());
-    }
-
     /**
      * Publishes only to MQTT subscribers, which needs no RocketMQ.
      *

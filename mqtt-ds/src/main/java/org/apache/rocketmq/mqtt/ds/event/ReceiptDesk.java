@@ -91,13 +91,6 @@ public final class ReceiptDesk implements Receipts {
         return addDeadline(asking, host.millis(), Set.of(), author).thenApply(added -> asking);
     }
 
-    /** @deprecated use the method that takes an author */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public CompletionStage<Message> expect(Message message, String reference, String key) {
-        return expect(message, reference, key, null);
-    }
-
     private Message withRequest(Message message, String reference, String key) {
         Message plain = ReceiptRequest.removeFrom(message);
         return plain.with(

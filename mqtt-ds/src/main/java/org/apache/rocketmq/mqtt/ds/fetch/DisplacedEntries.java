@@ -204,7 +204,7 @@ public final class DisplacedEntries implements BrokerCalls.Repair {
 
         /** Stores fillers, and reads the entries from an offset on when the broker has indexed them. */
         private CompletionStage<Void> fill(long count, long readFrom) {
-            return broker.acceptsSends()
+            return broker.takesMessages()
                     ? fillers.store(queue, count)
                             .thenCompose(stored -> calls.markers().storeAndRead(broker))
                             .thenCompose(indexed -> readNeighbours(readFrom))
@@ -356,7 +356,7 @@ public final class DisplacedEntries implements BrokerCalls.Repair {
                     copy.setCommitLogOffset(broker.logOffsetOf(result.position));
                 }
             });
-            if (isInFile && !unassigned.isEmpty() && !broker.acceptsSends()) { // so far, the queue ends before them
+            if (isInFile && !unassigned.isEmpty() && !broker.takesMessages()) { // so far, the queue ends before them
                 long last = unassigned.first();
                 return new PullResponse(
                         last == first ? PullResponse.Outcome.NOTHING_NEW : pulled.outcome(),

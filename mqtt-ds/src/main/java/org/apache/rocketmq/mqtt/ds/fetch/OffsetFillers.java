@@ -45,7 +45,7 @@ public record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stor
         for (MessageExt entry : response.messages()) {
             lag = lagAfter(queue, entry, at++, lag);
         }
-        if (lag > 0 && at == response.max() && queue.broker().acceptsSends()) {
+        if (lag > 0 && at == response.max() && queue.broker().takesMessages()) {
             long count = lag;
             store(queue, count).exceptionally(fault -> {
                 LOG.warn(

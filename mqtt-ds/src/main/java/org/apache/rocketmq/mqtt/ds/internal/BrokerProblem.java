@@ -63,12 +63,10 @@ public record BrokerProblem(String broker, String address, Cause cause, String d
                         + " maxRocksDbLightQueues"),
         LOG_NEARS_LIMIT(
                 "has a commit log that nears its limit",
-                "At the limit, no messages are stored there. Upgrade all gateways, and remove compatibleWith. Only if"
-                        + " this problem remains, replace the broker with one of another name"),
+                "At the limit, no messages are stored there. Replace the broker with one of another name"),
         LOG_TOO_LONG(
                 "has a commit log that has reached its limit",
-                "Messages go to other brokers, or are refused. Upgrade all gateways, and remove compatibleWith. Only if"
-                        + " this problem remains, replace the broker with one of another name");
+                "Messages go to other brokers, or are refused. Replace the broker with one of another name");
 
         private final String state;
         private final String remedy;

@@ -30,9 +30,6 @@ public record LightQueueBudget(
     /** The gateway's setting for brokers with files. */
     public static final String KEY = "maxFileLightQueues";
 
-    /** Leaves a broker with 20,000 open files a quarter of them for its other queues, its log and its connections. */
-    public static final int DEFAULT_IN_FILES = 15_000;
-
     /** The embedded broker reports this setting: its own index needs no heap. */
     private static final String OWN_INDEX = "mqttLightQueueIndex";
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Problems and limits of brokers. Plug-ins must not use it: it can change with each release. */
+/** Problems and limits of brokers.  */
 @NullMarked
 package org.apache.rocketmq.mqtt.ds.internal;
 

@@ -26,7 +26,6 @@ import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
-import org.apache.rocketmq.mqtt.ds.internal.WritableFormats;
 import org.apache.rocketmq.mqtt.ds.layout.StoredLayout.Member;
 import org.apache.rocketmq.mqtt.ds.layout.StoredLayout.Phase;
 import org.apache.rocketmq.mqtt.ds.layout.StoredLayout.Write;
@@ -121,7 +120,6 @@ public final class LayoutAgreement implements AutoCloseable {
             Bookmarks bookmarks,
             @Nullable RouteCopy runs,
             Nodes nodes,
-            WritableFormats formats,
             Predicate<String> isLinked,
             LayoutSwitch sends,
             Supplier<CompletionStage<Void>> whenAnnounced,
@@ -205,7 +203,7 @@ public final class LayoutAgreement implements AutoCloseable {
         if (closed) {
             return;
         }
-        if (!parts.formats.hasAgreements() || isSettled()) {
+        if (isSettled()) {
             started.complete(null);
             scheduler.after(IDLE_MILLIS, this::poll);
             return;

@@ -66,7 +66,6 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
 
     private final Nodes nodes;
     private final Peers peers;
-    private final NoticeProtocol protocol;
     private final InterestedNodes interested;
     private final SubscribedQueues own;
     private final MissedMessageSweep sweep;
@@ -97,7 +96,6 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     public ArrivalExchange(
             Nodes nodes,
             Peers peers,
-            NoticeProtocol protocol,
             InterestedNodes interested,
             SubscribedQueues own,
             MissedMessageSweep sweep,
@@ -110,7 +108,6 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         this.ownFeed = feedOf(nodes.self());
         this.peers = peers;
         this.isCluster = !(peers instanceof NoPeers);
-        this.protocol = protocol;
         this.interested = interested;
         this.recent = new RecentArrivals(RECENT_QUEUES, cluster.host()::nanos);
         this.own = own;
@@ -120,7 +117,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         this.takesMessages = takesMessages;
         PeerOutbox.SentNotices sent = new PeerOutbox.SentNotices(meters);
         this.newOutbox = node -> new PeerOutbox(
-                node, peers, protocol, store, scheduler, sent, cluster.host().random());
+                node, peers, store, scheduler, sent, cluster.host().random());
         this.futureGenerations = new FutureGenerationNotices(
                 cluster.commitLogs()::adopt, (notice, broker) -> announce(notice.withoutMessage(), broker, 0));
         this.invalid = meters.discard("peer_events_not_understood");
@@ -128,9 +125,9 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
 
     public void start() {
 
-        own.onStoredNotices(notices -> receive("feed", () -> protocol.fromStored(notices)));
+        own.onStoredNotices(notices -> receive("feed", () -> MessageNotices.decodeStored(notices)));
         peers.serve(Service.MESSAGES, (node, request) -> {
-            receive(node, () -> protocol.fromLink(request));
+            receive(node, () -> MessageNotices.decode(request));
             return CompletableFuture.completedStage(Payload.EMPTY);
         });
         peers.onLink(node -> {
@@ -179,9 +176,6 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
 
     @Override
     public Recipients recipientsOf(Collection<QueueName> queues, Broker broker) {
-        if (!protocol.hasFeeds()) {
-            return Recipients.UNKNOWN;
-        }
         // Read before the routes, so that a peer that joins in between makes the result outdated: see tellPeers().
         long before = revision.get();
         Map<String, String> living = livingPeers;
@@ -369,7 +363,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     }
 
     /** Announces the arrivals that a peer has sent, over its link or through RocketMQ. */
-    public void receive(String from, Supplier<MessageNotices> decoder) {
+    void receive(String from, Supplier<MessageNotices> decoder) {
         MessageNotices decoded;
         try {
             decoded = decoder.get();

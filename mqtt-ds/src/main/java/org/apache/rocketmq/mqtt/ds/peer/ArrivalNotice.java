@@ -24,7 +24,7 @@ public record ArrivalNotice(
         boolean isInFeed,
         @Nullable DispatchRun run) {
 
-    // No queue has these names, so gateways of earlier releases ignore notices with them.
+    // No queue has these names.
 
     /** Notices of any queue were dropped. */
     static final QueueName SOME_DROPPED = new QueueName("~dropped");
@@ -35,7 +35,7 @@ public record ArrivalNotice(
     /** The sender is about to store a message for the gateway without naming its feed. */
     static final QueueName FEED_LEFT_OUT = new QueueName("~unfed");
 
-    /** Followed by a run of the receiver whose lease has ended. An earlier release would take a position for one of the log. */
+    /** Followed by a run of the receiver whose lease has ended.  */
     private static final String RUN_ENDED = "~ended";
 
     ArrivalNotice(QueueName queue, String broker, long position, @Nullable Message message) {
@@ -65,13 +65,6 @@ public record ArrivalNotice(
 
     ArrivalNotice withoutMessage() {
         return message == null ? this : new ArrivalNotice(queue, broker, position, null, Part.WHOLE, isInFeed, null);
-    }
-
-    /** For a gateway that knows no runs. */
-    public ArrivalNotice withoutRun() {
-        return run != null && run.isFirstInQueue()
-                ? withoutMessage()
-                : new ArrivalNotice(queue, broker, position, message, part, isInFeed, null);
     }
 
     ArrivalNotice inFeed() {

@@ -16,8 +16,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.read.SubscribedQueues;
 
 /** Stores the end of a gateway's lease as a notice in its feeds. No state; any thread. */
-public record FeedLeaseNotices(
-        Cluster cluster, NoticeProtocol protocol, NoticeStore store, ArrivalExchange arrivals, SubscribedQueues own)
+public record FeedLeaseNotices(Cluster cluster, NoticeStore store, ArrivalExchange arrivals, SubscribedQueues own)
         implements LeaseNotices {
 
     /** The gateway may reach only some of the brokers. */
@@ -31,8 +30,7 @@ public record FeedLeaseNotices(
                 .map(broker -> store.store(
                         node,
                         broker.name(),
-                        protocol.toStored(
-                                new MessageNotices(0, List.of(ArrivalNotice.ofEndedRun(run, broker.name()))))))
+                        new MessageNotices(0, List.of(ArrivalNotice.ofEndedRun(run, broker.name()))).encode()))
                 .toList());
     }
 
@@ -56,7 +54,7 @@ public record FeedLeaseNotices(
                 "feed",
                 () -> new MessageNotices(
                         0,
-                        protocol.fromStored(stored).notices().stream()
+                        MessageNotices.decodeStored(stored).notices().stream()
                                 .filter(notice -> notice.endedRun() != null)
                                 .toList()));
     }

@@ -25,12 +25,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param stream see {@code UnreadMessages.Content}
  */
-public record MessageNotices(long stream, List<ArrivalNotice> notices) {
+record MessageNotices(long stream, List<ArrivalNotice> notices) {
 
-    public static final byte VERSION = 2;
+    private static final byte VERSION = 2;
+
+    /** Only in feeds, where an earlier release has stored it. */
+    private static final byte VERSION_WITHOUT_MESSAGES = 1;
 
     /** Of a queue or a broker. */
-    public static final Codec<String> NAME = text(Codec.U16);
+    private static final Codec<String> NAME = text(Codec.U16);
 
     private static final Codec<String> PROPERTIES = text(Codec.I32);
     private static final Codec<byte[]> BODY = Codec.block(Codec.I32);
@@ -110,6 +113,25 @@ public record MessageNotices(long stream, List<ArrivalNotice> notices) {
             notices.add(new ArrivalNotice(queue, broker, position, kind == NOTHING ? null : last, part, isInFeed, run));
         }
         return new MessageNotices(stream, notices);
+    }
+
+    /**
+     * Like {@link #decode}, for the body of a message in a feed. That can also have version 1: the version (1 byte), the
+     * number of brokers (2); per broker its name and number of notices (4); per notice the queue's name and the position (8).
+     */
+    static MessageNotices decodeStored(Payload body) {
+        ByteReader in = new ByteReader(ByteBuffer.wrap(body.bytes()));
+        if (in.u8() != VERSION_WITHOUT_MESSAGES) {
+            return decode(body);
+        }
+        List<ArrivalNotice> notices = new ArrayList<>();
+        for (int brokers = Codec.U16.read(in); brokers > 0; brokers--) {
+            String broker = NAME.read(in);
+            for (int count = in.i32(); count > 0; count--) {
+                notices.add(new ArrivalNotice(new QueueName(NAME.read(in)), broker, in.i64()));
+            }
+        }
+        return new MessageNotices(0, notices);
     }
 
     private static @Nullable Message message(ByteReader in, QueueName queue) {

@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Peers;
+import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -36,7 +37,6 @@ final class PeerOutbox {
 
     private final String node;
     private final Peers peers;
-    private final NoticeProtocol protocol;
     private final NoticeStore store;
     private final Scheduler scheduler;
     private final SentNotices sent;
@@ -72,14 +72,12 @@ final class PeerOutbox {
     PeerOutbox(
             String node,
             Peers peers,
-            NoticeProtocol protocol,
             NoticeStore store,
             Scheduler scheduler,
             SentNotices sent,
             RandomGenerator random) {
         this.node = node;
         this.peers = peers;
-        this.protocol = protocol;
         this.store = store;
         this.scheduler = scheduler;
         this.sent = sent;
@@ -103,14 +101,13 @@ final class PeerOutbox {
         if (closed || links.get() != ofLink) {
             return;
         }
-        CompletionStage<Payload> _ = protocol.send(node, new MessageNotices(0, List.of()))
-                .whenComplete((answer, fault) -> {
-                    if (fault == null) {
-                        isLinkFailing = false;
-                    } else {
-                        scheduler.after(PROBE_PAUSES.pauseMillis(failures), () -> probe(ofLink, failures + 1));
-                    }
-                });
+        CompletionStage<Payload> _ = ask(new MessageNotices(0, List.of())).whenComplete((answer, fault) -> {
+            if (fault == null) {
+                isLinkFailing = false;
+            } else {
+                scheduler.after(PROBE_PAUSES.pauseMillis(failures), () -> probe(ofLink, failures + 1));
+            }
+        });
     }
 
     void offer(ArrivalNotice notice) {
@@ -176,8 +173,13 @@ final class PeerOutbox {
         }
     }
 
+    /** Completes when the peer has taken the notices. */
+    private CompletionStage<Payload> ask(MessageNotices batch) {
+        return peers.ask(node, Service.MESSAGES, batch.encode());
+    }
+
     private CompletionStage<Payload> sendOverLink(MessageNotices batch) {
-        return protocol.send(node, batch).whenComplete((answer, fault) -> {
+        return ask(batch).whenComplete((answer, fault) -> {
             if (fault == null) {
                 sent.byLink().add(batch.notices().size());
             } else {
@@ -221,7 +223,7 @@ final class PeerOutbox {
         CompletionStage<Void> _ = CompletableFuture.completedFuture(new MessageNotices(0, notices))
                 .thenCompose(each -> useLink // in a stage, to retry after exceptions, too
                         ? sendOverLink(each).thenAccept(answer -> {})
-                        : store.store(node, broker, protocol.toStored(each))
+                        : store.store(node, broker, each.encode())
                                 .thenRun(() -> sent.byTopic().add(count)))
                 .whenComplete((stored, fault) -> {
                     GatewayException cause = fault == null ? null : GatewayException.of(fault);

@@ -120,7 +120,7 @@ public final class SubscribedQueues
         this.starting = new StartingSubscriptions(
                 scheduler::after, () -> cluster.possible().stream().allMatch(Broker::takesMessages));
         this.startRequests =
-                new StartPointRequests(cluster.commitLogs()::refreshMarks, scheduler::after, cluster.host()::nanos);
+                new StartPointRequests(cluster.commitLogs()::refreshAll, scheduler::after, cluster.host()::nanos);
         this.bursts = bursts;
         this.rereads = new SharedReads<>(
                 cluster.host(),

@@ -13,12 +13,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.mqtt.common.internal.compat.ClusterFormats;
 import org.apache.rocketmq.mqtt.common.internal.host.FairShares;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
@@ -52,7 +50,6 @@ public final class LogReplays implements Replays, AutoCloseable {
 
     private final ReplayContext context;
     private final boolean hasPrivateP2p;
-    private final BooleanSupplier allSupport;
     private final int most;
     private final FairShares open; // guarded by this
 
@@ -60,15 +57,11 @@ public final class LogReplays implements Replays, AutoCloseable {
     private final Map<String, TopicHistory> histories = new HashMap<>();
     private final Set<TopicReplay> replays = new LinkedHashSet<>();
 
-    /**
-     * @param allSupport whether every gateway could continue a replay
-     * @param liveMessages grows with the traffic to which replays yield
-     */
+    /** @param liveMessages grows with the traffic to which replays yield */
     public LogReplays(
             Cluster cluster,
             ParentTopics parents,
             boolean hasPrivateP2p,
-            BooleanSupplier allSupport,
             ReplaySettings settings,
             MemoryBudget memory,
             LongSupplier liveMessages,
@@ -77,42 +70,13 @@ public final class LogReplays implements Replays, AutoCloseable {
         this.pool = cluster.host().newPool("mqtt-replay", 1, Integer.MAX_VALUE);
         this.context = new ReplayContext(cluster, parents, settings, memory, liveMessages, thread, scheduler, meters);
         this.hasPrivateP2p = hasPrivateP2p;
-        this.allSupport = allSupport;
         this.most = settings.most();
         this.open = new FairShares(most);
         meters.gauge("mqtt_replays", this::count);
     }
 
-    /** @deprecated use the constructor that shares the memory budget of the gateway */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public LogReplays(
-            Cluster cluster,
-            ParentTopics parents,
-            boolean hasPrivateP2p,
-            BooleanSupplier allSupport,
-            ReplaySettings settings,
-            LongSupplier liveMessages,
-            Scheduler scheduler,
-            Meters meters) {
-        this(
-                cluster,
-                parents,
-                hasPrivateP2p,
-                allSupport,
-                settings,
-                MemoryBudget.ofGateway(Runtime.getRuntime().maxMemory() / 8, meters),
-                liveMessages,
-                scheduler,
-                meters);
-    }
-
     @Override
     public CompletionStage<ReplayPosition> start(TopicFilter topics, String from) {
-        if (!allSupport.getAsBoolean()) {
-            return CompletableFuture.failedStage(
-                    new GatewayException(Category.REFUSED, "replays are " + ClusterFormats.NOT_YET));
-        }
         ReplayPosition wanted =
                 ReplayPosition.parse(from, context.cluster.host().millis());
         String parent = context.parents.of(topics.value());

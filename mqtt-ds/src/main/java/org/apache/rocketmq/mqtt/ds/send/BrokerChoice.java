@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -41,38 +40,6 @@ public record BrokerChoice(By by, int deviceLevel, Map<String, Integer> deviceLe
 
     public BrokerChoice {
         deviceLevels = Ordered.copyOf(new TreeMap<>(deviceLevels));
-    }
-
-    /** @deprecated use {@link By#values} */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static BrokerChoice[] values() {
-        return new BrokerChoice[] {FIRST_LEVEL, PUBLISHER, TOPIC};
-    }
-
-    /** @deprecated use {@link #ofText} */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static BrokerChoice valueOf(String name) {
-        return Stream.of(values())
-                .filter(each -> each.name().equals(name))
-                .findFirst()
-                .orElseThrow(() ->
-                        new IllegalArgumentException("name: " + name + " (expected: FIRST_LEVEL, PUBLISHER or TOPIC)"));
-    }
-
-    /** @deprecated use {@link #by} */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public String name() {
-        return by.name();
-    }
-
-    /** @deprecated use {@link #by}. A compiled {@code switch} of a plug-in calls this method */
-    @Deprecated
-    @SuppressWarnings({"InlineMeSuggester", "EnumOrdinal"})
-    public int ordinal() {
-        return by.ordinal();
     }
 
     /** Reads levels such as {@code 2} and {@code spBv1.0:4}. Empty if one is invalid, or contradicts another. */

@@ -32,7 +32,6 @@ import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
-import org.apache.rocketmq.mqtt.ds.internal.WritableFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.DispatchRun;
@@ -84,7 +83,7 @@ final class DispatchWriter implements ReferenceStore {
         QueueAddress home = queues == null
                 ? null
                 : senders.context().layout().home(queues, message.topic(), message.publisher(), 0);
-        return home != null && senders.formats().hasReferences() ? home.broker() : null;
+        return home == null ? null : home.broker();
     }
 
     @Override
@@ -95,11 +94,6 @@ final class DispatchWriter implements ReferenceStore {
     @Override
     public boolean isReadByPeer(QueueName queue) {
         return senders.arrivals().isReadByPeer(queue);
-    }
-
-    @Override
-    public WritableFormats formats() {
-        return senders.formats();
     }
 
     @Override

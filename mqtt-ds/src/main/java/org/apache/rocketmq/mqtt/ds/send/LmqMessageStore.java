@@ -48,7 +48,6 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
-import org.apache.rocketmq.mqtt.ds.internal.WritableFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +62,6 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
     private final SendSettings settings;
     private final ParentTopics parents;
     private final QueueDirectory queues;
-    private final WritableFormats formats;
     private final Meters.Timer storeLatency;
     private final Meters.Counter overflowCopies;
     private final Meters.Counter dispatched;
@@ -135,8 +133,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
                 settings,
                 cluster,
                 arrivals,
-                new Offers(settings, arrivals, cluster, directories.nodes()),
-                directories.formats());
+                new Offers(settings, arrivals, cluster, directories.nodes()));
         ReferenceWriter writer =
                 new ReferenceWriter(senders, directories.bursts(), meters.counter("mqtt_store_references"));
         BurstWriter bursts = new BurstWriter(writer, meters);
@@ -149,7 +146,6 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         this.routeCheck = new RouteCheck(queues.routes());
         this.routeRequests = new RouteRequestWriter(
                 senders, directories.nodes(), RouteCopy.of(queues.routes()), pendingBytes, meters);
-        this.formats = directories.formats();
         this.storeLatency = meters.timer("mqtt_store_latency");
         this.overflowCopies = meters.counter("mqtt_store_overflow_copies");
         this.dispatched = meters.counter("mqtt_store_dispatched");
@@ -163,8 +159,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
             QueueDirectory queues,
             QueuePlacement placement,
             RecentBursts bursts,
-            Nodes nodes,
-            WritableFormats formats) {}
+            Nodes nodes) {}
 
     public OrphanedBursts orphanedBursts(Bookmarks bookmarks) {
         return orphans.apply(bookmarks);
@@ -221,7 +216,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         // With a serial, a session sends the message without recording it first. A receipt needs that record.
         // (ReservedIdsTest#aMessageWithAReceiptIsRecordedFirst) A repeated message gets no serial, because it may be
         // stored already with the serial of its first connection. (RepeatedMessagesTest#aRepeatedMessageGetsNoSerial)
-        boolean getsSerial = !mayBeStored && message.properties().receipt() == null && formats.hasSerials();
+        boolean getsSerial = !mayBeStored && message.properties().receipt() == null;
         return append(
                 history != null && getsSerial ? message.withSerial(history.nextSerial(message.topic(), key)) : message,
                 once,
@@ -436,8 +431,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         if (settings.isDispatchTopic(parent)) { // the service has its acknowledgement already
             sends.forEach(send -> send.outgoing().allowWithoutSlave());
         }
-        return new Publication(
-                message, sends, deduplication, history, senders.formats().hasReferences(), new CompletableFuture<>());
+        return new Publication(message, sends, deduplication, history, new CompletableFuture<>());
     }
 
     private CompletionStage<Void> store(Publication publication) {

@@ -72,7 +72,7 @@ final class Offers {
     }
 
     private static boolean addsEntries(Broker broker) {
-        return broker.acceptsSends() && !broker.hasReachedQuota();
+        return broker.takesMessages() && !broker.hasReachedQuota();
     }
 
     /**

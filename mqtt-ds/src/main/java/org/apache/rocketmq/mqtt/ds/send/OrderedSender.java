@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
@@ -269,7 +270,9 @@ final class OrderedSender extends LoopWorkers.Worker<List<Outgoing>> {
      * See {@code StepBackStoriesTest#anUnansweredSendDoesNotProlongAStepBack}.
      */
     private boolean isHopeless(Outgoing message) {
-        return context.calls().givesUpMessages() && (context.calls().isHopeless() || message.awaitsSilentBroker());
+        return context.calls().givesUpMessages()
+                && (message.awaitsSilentBroker()
+                        || context.possible().get().stream().noneMatch(Broker::answers));
     }
 
     private void sendAgain(Outgoing message) {

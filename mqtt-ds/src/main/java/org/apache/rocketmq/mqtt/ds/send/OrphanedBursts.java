@@ -79,9 +79,7 @@ public final class OrphanedBursts implements Duties.Duty {
             if (rounds != this) {
                 return;
             }
-            List<Broker> brokers = senders.formats().restoresBursts()
-                    ? List.copyOf(senders.cluster().masters())
-                    : List.of();
+            List<Broker> brokers = List.copyOf(senders.cluster().masters());
             CompletionStage<Void> _ = Stages.inTurn(
                             brokers,
                             broker -> Stages.invoke(() -> check(broker)).exceptionally(fault -> {
@@ -98,7 +96,7 @@ public final class OrphanedBursts implements Duties.Duty {
             String name = PREFIX + broker.name();
             long generation = broker.logGeneration();
             Long done = restored.get(name);
-            if (!broker.acceptsSends() || broker.mayHaveOtherLog() || (done != null && done >= generation)) {
+            if (!broker.takesMessages() || broker.mayHaveOtherLog() || (done != null && done >= generation)) {
                 return CompletableFuture.completedStage(null);
             }
             if (done == null) {

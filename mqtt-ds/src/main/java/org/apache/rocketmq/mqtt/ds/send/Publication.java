@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param sends the message under its parent topic, then copies for the light queues that it cannot name
  * @param deduplication null if the message may be stored twice rather than lost
  * @param history null if subscribers must read the message from the broker
- * @param allowsReference whether light queues may get a reference in place of the message, as in a burst
  * @param done completes when the message is stored and announced
  */
 record Publication(
@@ -26,12 +25,11 @@ record Publication(
         List<Send> sends,
         @Nullable Once deduplication,
         @Nullable PublishHistory history,
-        boolean allowsReference,
         CompletableFuture<Void> done) {
 
     /** A message that is stored by itself and read from the broker. */
     static Publication alone(Message message, Send send) {
-        return new Publication(message, List.of(send), null, null, false, new CompletableFuture<>());
+        return new Publication(message, List.of(send), null, null, new CompletableFuture<>());
     }
 
     /** One RocketMQ message and its light queues. */
@@ -47,9 +45,7 @@ record Publication(
 
     /** A message with a route request must name its light queues itself, for a gateway that finds it. */
     boolean fitsNoBurst() {
-        return !allowsReference
-                || hasCopies()
-                || RouteRequest.isAttachedTo(original().outgoing().properties);
+        return hasCopies() || RouteRequest.isAttachedTo(original().outgoing().properties);
     }
 
     /** The light queues of the original and of its copies. */

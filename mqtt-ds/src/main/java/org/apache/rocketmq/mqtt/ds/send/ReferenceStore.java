@@ -13,7 +13,6 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
-import org.apache.rocketmq.mqtt.ds.internal.WritableFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.jspecify.annotations.Nullable;
 
@@ -86,11 +85,9 @@ public interface ReferenceStore {
      */
     boolean showsLogOffsets(Broker broker, String topic);
 
-    /** The broker that a copy of the message would go to. Null if it is not known, or a gateway reads no references. */
+    /** The broker that a copy of the message would go to. Null if it is not known. */
     @Nullable
     Broker homeOf(Message message);
-
-    WritableFormats formats();
 
     /**
      * Completes when the other gateways know of the copies and references in some queues. If one does not answer, the next

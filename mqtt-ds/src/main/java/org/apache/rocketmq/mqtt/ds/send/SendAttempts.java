@@ -73,7 +73,7 @@ record SendAttempts(SenderKey key, SendContext context) {
         }
         // A bound message, such as a reference, cannot move to another broker. With RETRY it would wait for its broker
         // until its deadline. (SendAttemptsTest#aReferenceFailsAtOnceIfItsBrokerTakesNoMessages)
-        QueueAddress queue = only.acceptsSends() ? context.layout().queueAt(queues, only, hash()) : null;
+        QueueAddress queue = only.takesMessages() ? context.layout().queueAt(queues, only, hash()) : null;
         if (queue == null) {
             throw new GatewayException(Category.REFUSED, only + " takes no messages of topic " + key.parent());
         }

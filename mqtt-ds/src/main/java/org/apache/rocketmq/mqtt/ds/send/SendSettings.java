@@ -22,32 +22,6 @@ public record SendSettings(
     public static final int LARGEST_MESSAGE =
             Integer.getInteger("com.rocketmq.remoting.frameMaxLength", 1 << 24) - (1 << 16);
 
-    /** @deprecated use the constructor with all settings */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public SendSettings(
-            String dispatchTopic,
-            String retryTopic,
-            String notifyRetryTopic,
-            Duration sendTimeout,
-            Duration storeTimeout,
-            long pendingMemory,
-            boolean awaitSlave,
-            boolean deliverFromMemory,
-            BrokerChoice brokerChoice) {
-        this(
-                dispatchTopic,
-                retryTopic,
-                notifyRetryTopic,
-                sendTimeout,
-                storeTimeout,
-                pendingMemory,
-                awaitSlave,
-                deliverFromMemory,
-                brokerChoice,
-                ClientIdUse.NONE);
-    }
-
     /** Stores the copies and references for messages of an MQTT topic. */
     String dispatchTopicFor(TopicName topic) {
         return Namespaces.topicFor(topic, dispatchTopic);

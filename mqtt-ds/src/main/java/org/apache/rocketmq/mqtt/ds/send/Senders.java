@@ -20,7 +20,6 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
-import org.apache.rocketmq.mqtt.ds.internal.WritableFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
@@ -37,8 +36,7 @@ record Senders(
         SendSettings settings,
         Cluster cluster,
         ArrivalListener arrivals,
-        Offers offers,
-        WritableFormats formats) {
+        Offers offers) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Senders.class);
 
@@ -91,7 +89,7 @@ record Senders(
         return prepareCopy(
                 publication.message(),
                 queues,
-                formats.queuesInKeyOfCopy(queues),
+                List.of(),
                 deduplication,
                 publication.original().outgoing().permit);
     }
@@ -139,8 +137,7 @@ record Senders(
      */
     boolean prefersBurst(Publication publication) {
         Send send = publication.original();
-        return publication.allowsReference()
-                && new SendAttempts(send.sender(), context).needsBatchForOrder(send.outgoing());
+        return new SendAttempts(send.sender(), context).needsBatchForOrder(send.outgoing());
     }
 
     /** Stores a message behind the earlier ones of its sender, without an announcement. */
@@ -272,7 +269,7 @@ record Senders(
     /**
      * A copy's key can name its queues. If the subscriptions have changed since an earlier attempt, the search misses
      * that attempt's copy. So all copies carry the key of the original, and readers look for it from the start of the
-     * log. See {@code DroppedEntriesTest#readersCanSkipASecondCopyDuringAnUpgrade_MQTT_4_3_3_2}.
+     * log. See {@code DroppedEntriesTest#readersCanSkipASecondCopyForOtherQueues_MQTT_4_3_3_2}.
      */
     private static Outgoing.Identity identityOf(Publication publication, Send send) {
         Outgoing original = publication.original().outgoing();

@@ -162,7 +162,7 @@ final class StoredReferences implements BrokerListener {
         }
         Outgoing.Once first = lost.deduplication();
         Outgoing.Once once = first == null ? null : new Outgoing.Once(first.key(), true, () -> true);
-        Publication again = new Publication(lost.message(), lost.sends(), once, null, false, lost.done());
+        Publication again = new Publication(lost.message(), lost.sends(), once, null, lost.done());
         return senders.store(again, senders.prepareCopyOfBurst(lost, once))
                 .thenAccept(stored -> add(lost, original, stored));
     }

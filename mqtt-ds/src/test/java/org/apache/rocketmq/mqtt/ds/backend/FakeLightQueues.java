@@ -26,8 +26,6 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
-import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
-import org.apache.rocketmq.mqtt.ds.internal.WritableFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +44,6 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
     Predicate<Message> atHome = message -> true;
     Predicate<Message> isRefused = message -> false; // its copy fails at once
     CompletableFuture<Void> knownToPeers = CompletableFuture.completedFuture(null);
-    boolean canSpanQueues = true;
     boolean hasPeer;
     boolean showsLogOffsets = true;
     boolean losesAnswers;
@@ -205,21 +202,6 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
     @Override
     public Broker homeOf(Message message) {
         return atHome.test(message) ? origin : elsewhere;
-    }
-
-    @Override
-    public WritableFormats formats() {
-        return new PresentFormats() {
-            @Override
-            public boolean spansQueues() {
-                return canSpanQueues;
-            }
-
-            @Override
-            public boolean joinsHandlers() {
-                return canSpanQueues;
-            }
-        };
     }
 
     @Override

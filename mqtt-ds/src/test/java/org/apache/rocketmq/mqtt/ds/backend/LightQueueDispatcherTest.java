@@ -45,7 +45,7 @@ final class LightQueueDispatcherTest {
                 return CompletableFuture.failedStage(new GatewayException(why, "away"));
             },
             new FakeLightQueues(Brokers.named("a")),
-            new QueueDirectory(new InMemoryRoutes()),
+            new QueueDirectory(new InMemoryRoutes(), false),
             (queue, broker, position, content, source) -> {},
             topic -> true,
             new RepeatedSends(

@@ -47,7 +47,7 @@ final class MergingReaderTest {
     private final List<FakeConsumeQueue> three = List.of(queue, queue.sibling(1), queue.sibling(2));
     private final List<CompletableFuture<Map<Integer, Long>>> askedEnds = new ArrayList<>();
     private final FakeAssignment assignment = new FakeAssignment();
-    private final ShardCheckpoints checkpoints = new ShardCheckpoints(() -> true);
+    private final ShardCheckpoints checkpoints = new ShardCheckpoints();
     private final AtomicLong clock = new AtomicLong();
     private final LogThrottle warnings = new LogThrottle(clock::get);
     private final DelayedTasks delayed = new DelayedTasks();

@@ -87,20 +87,6 @@ final class QueueDispatcherTest {
         assertThat(lightQueues.searches).isZero();
     }
 
-    @Test
-    void refersOnlyWithinAQueueWhileAGatewayOfAnEarlierReleaseMayTakeOver() {
-        useQueues(2);
-        subscribe("t/a");
-        lightQueues.canSpanQueues = false;
-        start();
-
-        send("t/a", "t/a");
-        Stream.of(0, 0, 0, 1).forEach(queue -> send("t/a", 10, queue));
-        dispatch();
-
-        assertThat(lightQueues.stored).containsExactly("0", "1", "[2, 3, 4]", "5");
-    }
-
     /** An entry that begins with a subscribed message has no direct one: the other handler would not search for it. */
     @Test
     void directAndSubscribedMessagesHaveOneOrder() {
@@ -721,7 +707,6 @@ final class QueueDispatcherTest {
         List<String> sent = new ArrayList<>();
         for (int run = 0; run < 400; run++) {
             sources.forEach(each -> each.mostPerPull = 1 + random.nextInt(40));
-            lightQueues.canSpanQueues = random.nextInt(8) > 0;
             boolean hasOther = random.nextBoolean();
             if (hasOther) {
                 subscribe("t/b");
@@ -989,9 +974,9 @@ final class QueueDispatcherTest {
         sources.forEach(each -> each.held.clear());
         lightQueues.dropRequests();
         repeats = newRepeats();
-        QueueDirectory queues = new QueueDirectory(routes);
+        QueueDirectory queues = new QueueDirectory(routes, false);
         RoutedMessageHandler handler = new RoutedMessageHandler(
-                new ServiceTopics(new ParentTopics("default", Set.of()), Set.of()),
+                new ServiceTopics(new ParentTopics("default", Set.of(), Set.of()), Set.of()),
                 queues,
                 new LightQueueDispatcher(
                         lightQueues,
@@ -1012,7 +997,7 @@ final class QueueDispatcherTest {
                 at -> sources.get(at.queueId()),
                 (at, topic) -> CompletableFuture.completedStage(FakeConsumeQueue.endsOf(sources)),
                 () -> List.of(broker),
-                new ShardCheckpoints(() -> true),
+                new ShardCheckpoints(),
                 assignment,
                 delayed,
                 Runnable::run,

@@ -37,6 +37,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -59,7 +60,7 @@ final class ShardReaderTest {
     private final Never scheduler = new Never();
     private final ScriptedServer server = new ScriptedServer();
     private final Cluster cluster =
-            new Cluster(List.of(server.address()), TestSettings.OPEN, bookmarks, scheduler, meters);
+            TestClusters.of(List.of(server.address()), TestSettings.OPEN, bookmarks, scheduler, meters);
     private final SubscribedTopics subscribed =
             new SubscribedTopics(RoutedMessageHandler.NAME, cluster, starts, Runnable::run);
     private Runnable whileFound = () -> {};
@@ -213,7 +214,7 @@ final class ShardReaderTest {
 
     @Test
     void storesNoCheckpointWhileAnotherGatewayMayHaveTheShard() {
-        ShardCheckpoints checkpoints = new ShardCheckpoints(() -> true);
+        ShardCheckpoints checkpoints = new ShardCheckpoints();
         Checkpoint read = new Checkpoint();
         read.next = 7;
         checkpoints.restore(Map.of(CHECKPOINT, read));
@@ -251,7 +252,7 @@ final class ShardReaderTest {
             bookmarks.isAway = true;
             for (int shard = 0; shard < 5; shard++) {
                 clock.set(TimeUnit.SECONDS.toNanos(shard * 15L));
-                ShardCheckpoints checkpoints = new ShardCheckpoints(() -> true);
+                ShardCheckpoints checkpoints = new ShardCheckpoints();
                 Checkpoint read = new Checkpoint();
                 read.next = 7;
                 checkpoints.restore(Map.of(CHECKPOINT, read));

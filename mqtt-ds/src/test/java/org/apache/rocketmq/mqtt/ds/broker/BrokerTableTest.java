@@ -26,7 +26,7 @@ final class BrokerTableTest {
     private static final String ADDRESS = "127.0.0.1:1";
 
     private final InMemoryMetadata bookmarks = new InMemoryMetadata(new InMemoryRoutes());
-    private final BrokerTable table = new BrokerTable(Host.system(), new CommitLogStateStore(bookmarks), () -> true);
+    private final BrokerTable table = new BrokerTable(Host.system(), new CommitLogStateStore(bookmarks));
 
     @Test
     void keepsABrokerThatIsNotListedAnyMore() {
@@ -129,7 +129,7 @@ final class BrokerTableTest {
                 .isCompleted();
         CommitLogStateStore store = new CommitLogStateStore(bookmarks);
         assertThat(store.load().toCompletableFuture()).isCompleted();
-        BrokerTable restored = new BrokerTable(Host.system(), store, () -> true);
+        BrokerTable restored = new BrokerTable(Host.system(), store);
         restored.restore();
         return restored;
     }

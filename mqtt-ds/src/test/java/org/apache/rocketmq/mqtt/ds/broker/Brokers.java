@@ -110,7 +110,7 @@ public final class Brokers {
                         broker -> CompletableFuture.completedStage(null),
                         unavailable(),
                         new CountingMeters()),
-                ClusterHooks.none());
+                TestClusters.NO_HOOKS);
     }
 
     static UnavailableBrokers unavailable() {
@@ -134,7 +134,7 @@ public final class Brokers {
                         broker -> CompletableFuture.completedStage(null),
                         unavailable(),
                         new CountingMeters()),
-                ClusterHooks.none());
+                TestClusters.NO_HOOKS);
 
         public long of(String address) {
             return Long.parseLong(calls.admin()

@@ -28,7 +28,6 @@ import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
-import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -53,7 +52,7 @@ final class ClusterTest {
             .lists(Map.of("broker-a", known.address()))
             .routes(Map.of("broker-b", learned.address()));
     private final Cluster cluster =
-            new Cluster(List.of(names.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters());
+            TestClusters.of(List.of(names.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters());
 
     @AfterEach
     void close() {
@@ -148,8 +147,8 @@ final class ClusterTest {
         names.lists(Map.of("broker-a", known.address()));
         done(cluster.refresh());
 
-        try (Cluster restarted =
-                new Cluster(List.of(names.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters())) {
+        try (Cluster restarted = TestClusters.of(
+                List.of(names.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters())) {
             done(restarted.start(60_000));
             assertThat(restarted.expected()).hasSize(2);
             assertThat(restarted.possible()).extracting(Broker::name).containsExactly("broker-a");
@@ -168,9 +167,9 @@ final class ClusterTest {
                 Network.system(),
                 List.of(names.address()),
                 TestSettings.OPEN,
-                LightQueueBudget.DEFAULT_IN_FILES,
+                TestSettings.MAX_FILE_LIGHT_QUEUES,
                 0,
-                ClusterHooks.none(),
+                TestClusters.NO_HOOKS,
                 metadata,
                 scheduler,
                 new CountingMeters())) {
@@ -199,8 +198,8 @@ final class ClusterTest {
         await().until(() -> !done(metadata.load("broker/broker-a/address/")).isEmpty());
         known.queuesEndAt(0);
         names.lists(Map.of("broker-b", learned.address()));
-        try (Cluster restarted =
-                new Cluster(List.of(names.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters())) {
+        try (Cluster restarted = TestClusters.of(
+                List.of(names.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters())) {
             CompletionStage<Void> started = restarted.start(60_000);
             await().until(() -> restarted.describeProblem().contains("does not list broker-a@" + known.address()));
             assertThat(started).isNotDone();
@@ -224,9 +223,9 @@ final class ClusterTest {
                 Network.system(),
                 List.of(names.address()),
                 TestSettings.OPEN,
-                LightQueueBudget.DEFAULT_IN_FILES,
+                TestSettings.MAX_FILE_LIGHT_QUEUES,
                 0,
-                ClusterHooks.none(),
+                TestClusters.NO_HOOKS,
                 metadata,
                 scheduler,
                 new CountingMeters())) {
@@ -246,8 +245,8 @@ final class ClusterTest {
         names.lists(Map.of("broker-a", known.address(), "broker-b", learned.address()));
         done(cluster.start(60_000));
         names.lists(Map.of("broker-b", learned.address()));
-        try (Cluster restarted =
-                new Cluster(List.of(names.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters())) {
+        try (Cluster restarted = TestClusters.of(
+                List.of(names.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters())) {
             done(restarted.start(60_000));
             assertThat(restarted.masters()).extracting(Broker::name).containsExactly("broker-b");
         }
@@ -259,8 +258,8 @@ final class ClusterTest {
         done(cluster.start(60_000));
         await().until(() -> !done(metadata.load("broker/broker-a/address/")).isEmpty());
         names.lists(Map.of("renamed", known.address()));
-        try (Cluster restarted =
-                new Cluster(List.of(names.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters())) {
+        try (Cluster restarted = TestClusters.of(
+                List.of(names.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters())) {
             done(restarted.start(60_000));
             assertThat(restarted.masters()).extracting(Broker::name).containsExactly("renamed");
         }
@@ -411,7 +410,7 @@ final class ClusterTest {
         startWithRocketMq5();
         known.tellsLogEnd(900);
 
-        assertThat(done(cluster.commitLogs().refreshMarks()).at("broker-a")).isEqualTo(900);
+        assertThat(done(cluster.commitLogs().refreshAll()).at("broker-a")).isEqualTo(900);
 
         assertThat(known.asked()).containsExactly(RequestCode.GET_BROKER_HA_STATUS);
     }
@@ -433,7 +432,7 @@ final class ClusterTest {
     void asksForAllFiguresIfABrokerLostMessagesOrRefuses() throws Exception {
         Broker broker = startWithRocketMq5();
         known.tellsLogEnd(90).endsAt(90);
-        done(cluster.commitLogs().refreshMarks());
+        done(cluster.commitLogs().refreshAll());
         assertThat(broker.logGeneration()).isEqualTo(1);
 
         broker.logEndRequest = LogEndRequest.REPLICATION_STATUS;
@@ -441,7 +440,7 @@ final class ClusterTest {
                         RequestCode.GET_BROKER_HA_STATUS,
                         request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, "no replication"))
                 .endsAt(950);
-        done(cluster.commitLogs().refreshMarks());
+        done(cluster.commitLogs().refreshAll());
         assertThat(broker.mark()).isEqualTo(broker.positionOf(950));
 
         known.asked().clear();
@@ -526,7 +525,7 @@ final class ClusterTest {
         names.lists("one", Map.of("broker-a", known.address()), "two", Map.of("broker-b", learned.address()));
         ClusterAccess second = new ClusterAccess("two", "", "", ClusterAccess.Tls.NONE);
         try (Cluster chosen =
-                new Cluster(List.of(names.address()), second, metadata, scheduler, new CountingMeters())) {
+                TestClusters.of(List.of(names.address()), second, metadata, scheduler, new CountingMeters())) {
             done(chosen.start(60_000));
             names.routes(Map.of("broker-a", known.address()));
 

@@ -26,7 +26,7 @@ final class KeyIndexTest {
 
     private final String topic = "t" + UUID.randomUUID().toString().replace("-", "");
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
-    private final Cluster cluster = new Cluster(
+    private final Cluster cluster = TestClusters.of(
             List.of(SharedRocketMq.get().namesrvAddr()),
             TestSettings.OPEN,
             new InMemoryMetadata(new InMemoryRoutes()),

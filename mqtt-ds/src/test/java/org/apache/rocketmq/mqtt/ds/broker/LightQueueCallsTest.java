@@ -27,7 +27,6 @@ import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.capability.SendSupport;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
-import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -57,7 +56,7 @@ final class LightQueueCallsTest {
                     broker -> CompletableFuture.completedStage(null),
                     Brokers.unavailable(),
                     new CountingMeters()),
-            ClusterHooks.none());
+            TestClusters.NO_HOOKS);
     private final AtomicLong nanos = new AtomicLong();
     private final Broker broker = new Broker(Host.system(), "broker-a", master.address(), null);
 
@@ -220,13 +219,7 @@ final class LightQueueCallsTest {
 
     private LightQueue lightQueue() {
         BucketUse buckets = new BucketUse(
-                new InMemoryMetadata(new InMemoryRoutes()),
-                "n",
-                null,
-                null,
-                new PresentFormats(),
-                new DelayedTasks(),
-                nanos::get);
+                new InMemoryMetadata(new InMemoryRoutes()), "n", null, null, new DelayedTasks(), nanos::get);
         buckets.poll();
         return new LightQueue(calls, buckets, broker, new QueueName(QUEUE), (queue, offset, response) -> {});
     }

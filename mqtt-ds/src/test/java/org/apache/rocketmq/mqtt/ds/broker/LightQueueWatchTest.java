@@ -23,7 +23,6 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
-import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
 import org.apache.rocketmq.mqtt.ds.broker.queue.IndexLag;
 import org.apache.rocketmq.mqtt.ds.broker.queue.LightQueueCensus;
@@ -55,6 +54,8 @@ final class LightQueueWatchTest {
     private final ScriptedServer server = new ScriptedServer().hasEmptyQueues().storesAt(100);
     private final List<Cluster> clusters = new ArrayList<>();
 
+    private int nameBudget;
+
     @AfterEach
     void close() {
         clusters.forEach(Cluster::close);
@@ -66,9 +67,8 @@ final class LightQueueWatchTest {
     void warnsLongBeforeABoundary() throws Exception {
         brokerIs("V5_5_0", OF_5_5 + " rocksdbCQDoubleWriteEnable=true combineCQUseRocksdbForLmq=true");
         server.showsMarkerAt(100);
+        nameBudget = 10_000;
         Cluster cluster = gateway();
-
-        cluster.warnBeforeBoundaries(10_000);
 
         use(cluster, 0, 2_000);
         assertThat(problem(cluster)).isEmpty();
@@ -272,7 +272,7 @@ final class LightQueueWatchTest {
     }
 
     private Cluster started() throws Exception {
-        Cluster cluster = new Cluster(List.of(server.address()), TestSettings.OPEN, metadata, scheduler, meters);
+        Cluster cluster = TestClusters.withNameBudget(server.address(), nameBudget, metadata, scheduler, meters);
         clusters.add(cluster);
         done(cluster.start(60_000));
         await().until(() -> broker(cluster).progress() != null);

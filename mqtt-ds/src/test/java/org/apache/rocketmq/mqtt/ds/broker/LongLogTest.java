@@ -124,30 +124,9 @@ final class LongLogTest {
     }
 
     @Test
-    void warnsAndThenStoresNothingWhileEarlierReleasesMayRun() {
-        Broker broker = Brokers.knownTo(STEP / 4 * 3);
-        broker.hasLongLogs = () -> false;
-        assertThat(broker.problems()).isEmpty();
+    void deliversAtAnyLengthOfTheLog() {
+        Broker broker = Brokers.knownTo(STEP - (1 << 30));
 
-        Brokers.endsAt(broker, STEP - 30 * 86_400 * 50_000_000L);
-        assertThat(broker.problems()).map(BrokerProblem::cause).containsExactly(Cause.LOG_NEARS_LIMIT);
-        assertThat(broker.delivers()).isTrue();
-
-        Brokers.endsAt(broker, STEP - (1 << 30));
-        assertThat(broker.problems())
-                .singleElement()
-                .matches(BrokerProblem::isError)
-                .extracting(BrokerProblem::text)
-                .asString()
-                .contains("2^50", "compatibleWith");
-        assertThat(broker.delivers()).isFalse();
-        TopicQueues queues = TopicQueues.of("a", List.of(broker, Brokers.polled(Brokers.named("broker-b"), 5)), 1);
-        for (int hash = 0; hash < 20; hash++) {
-            assertThat(Objects.requireNonNull(queues.home(hash)).broker().name())
-                    .isEqualTo("broker-b");
-        }
-
-        broker.hasLongLogs = () -> true;
         assertThat(broker.problems()).isEmpty();
         assertThat(broker.delivers()).isTrue();
     }
@@ -167,6 +146,7 @@ final class LongLogTest {
                 .asString()
                 .contains("has reached its limit", "generations");
         assertThat(usedUp.takesMessages()).isFalse();
+        assertThat(usedUp.delivers()).isFalse();
         assertThatThrownBy(() -> Brokers.endsAt(restored(8_190, List.of(0L), 500), 400))
                 .hasMessageContaining("new brokerName");
     }

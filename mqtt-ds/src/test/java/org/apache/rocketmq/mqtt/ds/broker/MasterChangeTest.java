@@ -774,8 +774,8 @@ final class MasterChangeTest {
     }
 
     private Cluster gateway() throws Exception {
-        Cluster cluster =
-                new Cluster(List.of(server.address()), TestSettings.OPEN, bookmarks, scheduler, new CountingMeters());
+        Cluster cluster = TestClusters.of(
+                List.of(server.address()), TestSettings.OPEN, bookmarks, scheduler, new CountingMeters());
         gateways.add(cluster);
         done(cluster.start(600_000));
         await().atMost(20, SECONDS)

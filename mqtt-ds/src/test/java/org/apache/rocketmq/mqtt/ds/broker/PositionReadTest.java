@@ -42,7 +42,7 @@ final class PositionReadTest {
                     broker -> CompletableFuture.completedStage(null),
                     Brokers.unavailable(),
                     new CountingMeters()),
-            ClusterHooks.none());
+            TestClusters.NO_HOOKS);
     private final Broker broker = new Broker(Host.system(), "broker-a", master.address(), null);
     private final List<String> named = new CopyOnWriteArrayList<>();
     private volatile boolean needsTopic = true;

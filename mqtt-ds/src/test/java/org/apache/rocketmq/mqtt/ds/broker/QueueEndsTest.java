@@ -43,7 +43,7 @@ final class QueueEndsTest {
                     broker -> CompletableFuture.completedStage(null),
                     Brokers.unavailable(),
                     new CountingMeters()),
-            ClusterHooks.none());
+            TestClusters.NO_HOOKS);
     private final Broker broker = new Broker(Host.system(), "broker-a", master.address(), null);
 
     @BeforeEach

@@ -41,7 +41,7 @@ final class QueueRebuildCheckTest {
             .hasEmptyQueues()
             .showsMarkerAt(LOG_END);
     private final ScriptedServer names = new ScriptedServer().lists(Map.of("broker-a", server.address()));
-    private final Cluster cluster = new Cluster(
+    private final Cluster cluster = TestClusters.of(
             List.of(names.address()),
             TestSettings.OPEN,
             new InMemoryMetadata(new InMemoryRoutes()),

@@ -129,7 +129,7 @@ final class UnavailableBrokersTest {
 
     @Test
     void leavesOutABrokerThatHasRejectedAllSendsForSomeSeconds() {
-        SendMonitor monitor = new SendMonitor(unavailable);
+        SendMonitor monitor = new SendMonitor(unavailable, false);
         monitor.answered(broker, SendResult.BUSY, "busy", 0, 0);
         monitor.answered(broker, SendResult.STORED, null, SECOND, SECOND);
         monitor.answered(broker, SendResult.BUSY, "busy", 2 * SECOND, 2 * SECOND);
@@ -147,7 +147,7 @@ final class UnavailableBrokersTest {
 
     @Test
     void namesABrokerThatStoresSlowlyButUsesIt() {
-        SendMonitor monitor = new SendMonitor(unavailable);
+        SendMonitor monitor = new SendMonitor(unavailable, false);
         monitor.answered(broker, SendResult.STORED, null, 0, 2 * SECOND);
         assertThat(causesAt(2 * SECOND)).isEmpty();
         monitor.answered(broker, SendResult.STORED, null, 3 * SECOND, 5 * SECOND);
@@ -160,14 +160,14 @@ final class UnavailableBrokersTest {
 
     @Test
     void leavesOutAMasterWithoutASlaveOnlyIfMessagesNeedOne() {
-        SendMonitor monitor = new SendMonitor(unavailable);
+        SendMonitor monitor = new SendMonitor(unavailable, false);
         monitor.answered(broker, SendResult.STORED_WITHOUT_SLAVE, null, 0, 0);
         monitor.answered(broker, SendResult.STORED_WITHOUT_SLAVE, null, 3 * SECOND, 3 * SECOND);
         assertThat(causesAt(3 * SECOND)).containsExactly(Cause.TOO_FEW_REPLICAS);
         assertThat(broker.takesMessages()).isTrue();
 
-        monitor.requireSlave();
-        monitor.answered(broker, SendResult.STORED_WITHOUT_SLAVE, null, 4 * SECOND, 4 * SECOND);
+        new SendMonitor(unavailable, true)
+                .answered(broker, SendResult.STORED_WITHOUT_SLAVE, null, 4 * SECOND, 4 * SECOND);
         assertThat(broker.takesMessages()).isFalse();
     }
 

@@ -7,7 +7,6 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.LaggingRoutes;
-import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -17,10 +16,8 @@ final class BucketUseTest {
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
     private final LaggingRoutes runs = new LaggingRoutes(new InMemoryRoutes());
     private final DelayedTasks timers = new DelayedTasks();
-    private final BucketUse reader =
-            new BucketUse(metadata, "reader", runs, null, new PresentFormats(), timers, () -> 0);
-    private final BucketUse sender =
-            new BucketUse(metadata, "sender", runs, null, new PresentFormats(), timers, () -> 0);
+    private final BucketUse reader = new BucketUse(metadata, "reader", runs, null, timers, () -> 0);
+    private final BucketUse sender = new BucketUse(metadata, "sender", runs, null, timers, () -> 0);
 
     @BeforeEach
     void announce() {

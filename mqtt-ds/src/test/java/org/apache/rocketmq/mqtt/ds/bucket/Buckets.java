@@ -10,7 +10,6 @@ import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
-import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 
 /** For tests that need no buckets. */
 public final class Buckets {
@@ -19,14 +18,8 @@ public final class Buckets {
 
     /** Its clock stands still, so it stays sure. */
     public static BucketUse unused() {
-        BucketUse use = new BucketUse(
-                new InMemoryMetadata(new InMemoryRoutes()),
-                "n",
-                null,
-                null,
-                new PresentFormats(),
-                new DelayedTasks(),
-                () -> 0);
+        BucketUse use =
+                new BucketUse(new InMemoryMetadata(new InMemoryRoutes()), "n", null, null, new DelayedTasks(), () -> 0);
         use.poll();
         return use;
     }

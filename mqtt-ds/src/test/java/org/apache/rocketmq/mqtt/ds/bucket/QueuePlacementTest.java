@@ -21,7 +21,6 @@ import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
-import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -37,7 +36,6 @@ final class QueuePlacementTest {
     private final Set<String> existing = new HashSet<>();
     private final Set<String> used = new HashSet<>();
     private LightQueueRoom room = LightQueueRoom.SCARCE;
-    private boolean allRead = true;
     private long nanos;
     private int requests;
     private final BucketUse sender = gateway();
@@ -45,11 +43,8 @@ final class QueuePlacementTest {
             new QueuePlacement(() -> room, used::add, sender, this::exists, () -> nanos, new CountingMeters());
 
     @Test
-    void usesOwnQueuesWhileThereIsRoomOrAGatewayCannotReadBuckets() {
+    void usesOwnQueuesWhileThereIsRoom() {
         room = LightQueueRoom.AMPLE;
-        assertThat(placement.beginBucketsIfDue()).isFalse();
-        room = LightQueueRoom.NONE;
-        allRead = false;
         assertThat(placement.beginBucketsIfDue()).isFalse();
         assertThat(indexed(QUIET)).isEqualTo(QUIET);
         assertThat(gateway().isUnused()).isTrue();
@@ -181,24 +176,7 @@ final class QueuePlacementTest {
     }
 
     private BucketUse gateway() {
-        BucketUse use = new BucketUse(
-                metadata,
-                "n",
-                null,
-                null,
-                new PresentFormats() {
-                    @Override
-                    public boolean hasBuckets() {
-                        return allRead;
-                    }
-
-                    @Override
-                    public boolean hasAgreements() {
-                        return allRead;
-                    }
-                },
-                delayed,
-                () -> nanos);
+        BucketUse use = new BucketUse(metadata, "n", null, null, delayed, () -> nanos);
         use.poll();
         return use;
     }

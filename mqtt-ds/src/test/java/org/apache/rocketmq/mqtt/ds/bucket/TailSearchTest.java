@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.fetch.ScriptedQueue;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -34,7 +35,7 @@ final class TailSearchTest {
 
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final ScriptedServer server = new ScriptedServer();
-    private final Cluster cluster = new Cluster(
+    private final Cluster cluster = TestClusters.of(
             List.of(server.address()),
             TestSettings.OPEN,
             new InMemoryMetadata(new InMemoryRoutes()),

@@ -70,8 +70,7 @@ final class CreationQueueTest {
     @Test
     void theBuiltInLimitAllowsMoreWordsOfOneLength() {
         createdOfRandomNames("abcdefghijklmnopqrstuvwxyz", 8);
-        assertThat(request(gateway(TopicRules.DEFAULT_MAX_NUMBERED), "payments"))
-                .isCompletedWithValue(Outcome.CREATED);
+        assertThat(request(gateway(1_000), "payments")).isCompletedWithValue(Outcome.CREATED);
     }
 
     @Test

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class ParentTopicsTest {
 
-    private final ParentTopics parents = new ParentTopics("MQTT_DEFAULT", Set.of("MQTT_DISPATCH"));
+    private final ParentTopics parents = new ParentTopics("MQTT_DEFAULT", Set.of("MQTT_DISPATCH"), Set.of());
 
     @Test
     void usesTheFirstLevelIfItIsAValidName() {

@@ -46,7 +46,7 @@ final class QueueDirectoryTest {
     void needsNoMetadataForAClientOfThisGateway() {
         LaggingRoutes routes = new LaggingRoutes(new InMemoryRoutes());
         routes.onlyListed = new ClientId("own");
-        QueueDirectory queues = new QueueDirectory(routes);
+        QueueDirectory queues = new QueueDirectory(routes, false);
 
         assertThat(queues.lacksAddressee(new TopicName("a/p2p/own"))).isFalse();
         assertThat(queues.lacksAddressee(new TopicName("a/p2p/other"))).isTrue();

@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -44,9 +45,10 @@ final class TopicDirectoryTest {
     private final ScriptedServer a = new ScriptedServer().endsAt(100);
     private final ScriptedServer b = new ScriptedServer().endsAt(100);
     private final ScriptedServer names = new ScriptedServer();
-    private final Cluster cluster = new Cluster(
+    private final Cluster cluster = TestClusters.of(
             List.of(names.address()), TestSettings.OPEN, new InMemoryMetadata(new InMemoryRoutes()), scheduler, meters);
-    private final TopicDirectory topics = new TopicDirectory(cluster, true, 1, "default", Set.of("default"), meters);
+    private final TopicDirectory topics =
+            new TopicDirectory(cluster, TestSettings.topicRules(true), "default", Set.of("default"), meters);
 
     @BeforeEach
     void connect() throws Exception {
@@ -330,9 +332,10 @@ final class TopicDirectoryTest {
         a.answers(RequestCode.UPDATE_AND_CREATE_TOPIC, request -> ScriptedServer.code(ResponseCode.SUCCESS, ""));
         ClusterAccess one = new ClusterAccess("one", "", "", ClusterAccess.Tls.NONE);
         InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
-        try (Cluster chosen = new Cluster(List.of(names.address()), one, metadata, scheduler, meters)) {
+        try (Cluster chosen = TestClusters.of(List.of(names.address()), one, metadata, scheduler, meters)) {
             done(chosen.start(60_000));
-            TopicDirectory directory = new TopicDirectory(chosen, true, 1, "default", Set.of("default"), meters);
+            TopicDirectory directory =
+                    new TopicDirectory(chosen, TestSettings.topicRules(true), "default", Set.of("default"), meters);
 
             assertThat(done(directory.resolve(TOPIC)).writable())
                     .extracting(QueueAddress::topic)

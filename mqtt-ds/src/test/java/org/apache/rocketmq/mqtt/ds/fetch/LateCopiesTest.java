@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
@@ -44,7 +45,7 @@ final class LateCopiesTest {
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final CountingMeters meters = new CountingMeters();
     private final ScriptedServer server = new ScriptedServer();
-    private final Cluster cluster = new Cluster(
+    private final Cluster cluster = TestClusters.of(
             List.of(server.address()),
             TestSettings.OPEN,
             new InMemoryMetadata(new InMemoryRoutes()),

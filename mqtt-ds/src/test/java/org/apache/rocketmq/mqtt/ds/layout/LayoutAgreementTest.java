@@ -22,7 +22,6 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
-import org.apache.rocketmq.mqtt.ds.compat.EarlierFormats;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.apache.rocketmq.mqtt.ds.send.Layout;
 import org.apache.rocketmq.mqtt.ds.send.LayoutSwitch;
@@ -183,15 +182,7 @@ final class LayoutAgreementTest {
                                     Duration.ofMillis(sendTimeoutMillis),
                                     Duration.ofSeconds(10)),
                             new LayoutAgreement.Parts(
-                                    bookmarks(),
-                                    null,
-                                    this,
-                                    new EarlierFormats(this),
-                                    peer -> true,
-                                    this,
-                                    () -> done,
-                                    cut -> done,
-                                    cuts -> {}),
+                                    bookmarks(), null, this, peer -> true, this, () -> done, cut -> done, cuts -> {}),
                             this,
                             () -> TimeUnit.MILLISECONDS.toNanos(clock.now),
                             clock,

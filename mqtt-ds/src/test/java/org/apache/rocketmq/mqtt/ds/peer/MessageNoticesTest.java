@@ -20,6 +20,9 @@ import org.junit.jupiter.api.Test;
 
 final class MessageNoticesTest {
 
+    private static final byte[] VERSION_1 = HexFormat.ofDelimiter(" ")
+            .parseHex("01 00 01 00 02 c3 a9 00 00 00 01 00 06 25 4c 4d 51 25 61 00 00 00 00 00 00 00 07");
+
     private static final QueueName QUEUE = new QueueName("%LMQ%a%b%");
     private static final QueueName OTHER = new QueueName("%LMQ%a%+%");
 
@@ -85,5 +88,23 @@ final class MessageNoticesTest {
     private static Message message(String topic, String payload) {
         return new Message(
                 new TopicName(topic), Payload.ofUtf8(payload), Qos.AT_LEAST_ONCE, true, new ClientId("device"), 5);
+    }
+
+    @Test
+    void readsBothVersionsInAFeed() {
+        MessageNotices notices = new MessageNotices(0, List.of(new ArrivalNotice(new QueueName("%LMQ%a"), "é", 7)));
+
+        assertThat(MessageNotices.decodeStored(Payload.of(VERSION_1))).isEqualTo(notices);
+        assertThat(MessageNotices.decodeStored(notices.encode())).isEqualTo(notices);
+    }
+
+    @Test
+    void rejectsTruncatedDataAndOtherVersionsInAFeed() {
+        for (int length = 0; length < VERSION_1.length; length++) {
+            Payload cut = Payload.of(Arrays.copyOf(VERSION_1, length));
+            assertThatThrownBy(() -> MessageNotices.decodeStored(cut)).isInstanceOf(IllegalArgumentException.class);
+        }
+        assertThatThrownBy(() -> MessageNotices.decodeStored(Payload.of(new byte[] {3})))
+                .hasMessageContaining("version");
     }
 }

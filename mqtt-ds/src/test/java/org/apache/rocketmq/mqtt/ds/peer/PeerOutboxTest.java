@@ -67,7 +67,6 @@ final class PeerOutboxTest {
         return new PeerOutbox(
                 "other",
                 other,
-                NoticeProtocol.over(other),
                 (node, broker, notices) -> {
                     stored.addAll(MessageNotices.decode(notices).notices());
                     return storing;

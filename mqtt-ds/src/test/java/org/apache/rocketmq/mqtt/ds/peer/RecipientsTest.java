@@ -17,17 +17,18 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.directory.InterestedNodes;
 import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
-import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Recipients;
 import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
 import org.apache.rocketmq.mqtt.ds.read.ReadSettings;
@@ -48,13 +49,13 @@ final class RecipientsTest {
     private final InMemoryMetadata metadata = new InMemoryMetadata(routes);
     private final ScriptedServer server = new ScriptedServer();
     private final Cluster cluster =
-            new Cluster(List.of(server.address()), TestSettings.OPEN, metadata, scheduler, meters);
+            TestClusters.of(List.of(server.address()), TestSettings.OPEN, metadata, scheduler, meters);
     private final SubscribedQueues queues = new SubscribedQueues(
             "own",
             true,
             new ReadSettings("dispatch", "notices", Duration.ofSeconds(1), 1 << 20),
             cluster,
-            new BucketUse(metadata, "own", null, null, new PresentFormats(), scheduler, () -> 0),
+            new BucketUse(metadata, "own", null, null, scheduler, () -> 0),
             new RecentBursts(),
             filter -> CompletableFuture.completedStage(null),
             QueueReader.Replication.NOT_AWAITED,
@@ -66,10 +67,6 @@ final class RecipientsTest {
     private final ArrivalExchange exchange = new ArrivalExchange(
             own,
             own,
-            (node, batch) -> {
-                sent.addAll(batch.notices());
-                return CompletableFuture.completedStage(Payload.EMPTY);
-            },
             new InterestedNodes(routes),
             queues,
             new MissedMessageSweep(queues, cluster, scheduler, meters),
@@ -82,7 +79,10 @@ final class RecipientsTest {
 
     @BeforeEach
     void start() {
-        gateways.join("other");
+        gateways.join("other").serve(Service.MESSAGES, (node, request) -> {
+            sent.addAll(MessageNotices.decode(request).notices());
+            return CompletableFuture.completedStage(Payload.EMPTY);
+        });
         exchange.start();
         routes.listen(exchange);
     }

@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.fetch.LmqMeters;
 import org.apache.rocketmq.mqtt.ds.fetch.OffsetFillers;
@@ -43,7 +44,7 @@ final class FeedsTest {
     private final ScriptedServer server = new ScriptedServer();
     private final CountingMeters meters = new CountingMeters();
     private final DelayedTasks timers = new DelayedTasks();
-    private final Cluster cluster = new Cluster(
+    private final Cluster cluster = TestClusters.of(
             List.of(server.address()), TestSettings.OPEN, new InMemoryMetadata(new InMemoryRoutes()), timers, meters);
     private final List<String> told = new ArrayList<>();
     private final Feeds feeds = new Feeds(

@@ -40,6 +40,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketIndex;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.bucket.FedBuckets;
@@ -76,7 +77,7 @@ final class ReaderWithBucketTest {
     private final DelayedTasks timers = new DelayedTasks();
     private final CountingMeters meters = new CountingMeters();
     private final ScriptedServer server = new ScriptedServer();
-    private final Cluster cluster = new Cluster(
+    private final Cluster cluster = TestClusters.of(
             List.of(server.address()),
             TestSettings.OPEN,
             new InMemoryMetadata(new InMemoryRoutes()),

@@ -39,6 +39,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.fetch.LateCopies;
@@ -68,7 +69,7 @@ final class SharedQueueReaderTest {
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final CountingMeters meters = new CountingMeters();
     private final ScriptedServer server = new ScriptedServer();
-    private final Cluster cluster = new Cluster(
+    private final Cluster cluster = TestClusters.of(
             List.of(server.address()),
             TestSettings.OPEN,
             new InMemoryMetadata(new InMemoryRoutes()),

@@ -22,10 +22,10 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
-import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.AfterEach;
@@ -41,9 +41,8 @@ final class UnannouncedMessagesTest {
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
     private final ScriptedServer server = new ScriptedServer();
     private final Cluster cluster =
-            new Cluster(List.of(server.address()), TestSettings.OPEN, metadata, scheduler, meters);
-    private final BucketUse buckets =
-            new BucketUse(metadata, "n", null, null, new PresentFormats(), scheduler, () -> 0);
+            TestClusters.of(List.of(server.address()), TestSettings.OPEN, metadata, scheduler, meters);
+    private final BucketUse buckets = new BucketUse(metadata, "n", null, null, scheduler, () -> 0);
     private final SubscribedQueues queues = new SubscribedQueues(
             "n",
             true,

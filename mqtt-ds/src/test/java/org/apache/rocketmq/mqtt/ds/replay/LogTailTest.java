@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.fetch.ScriptedQueue;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -44,7 +45,7 @@ final class LogTailTest {
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final DelayedTasks timers = new DelayedTasks();
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
-    private final Cluster cluster = new Cluster(
+    private final Cluster cluster = TestClusters.of(
             List.of(server.address()),
             TestSettings.OPEN,
             new InMemoryMetadata(new InMemoryRoutes()),
@@ -97,7 +98,7 @@ final class LogTailTest {
     private LogTail joinedTail() throws Exception {
         ReplayContext context = new ReplayContext(
                 cluster,
-                new ParentTopics("default", Set.of()),
+                new ParentTopics("default", Set.of(), Set.of()),
                 new ReplaySettings(1, 1_000, 100, 0),
                 MemoryBudget.ofGateway(0, meters),
                 () -> 0,

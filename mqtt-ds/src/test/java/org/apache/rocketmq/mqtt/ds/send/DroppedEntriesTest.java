@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageConst;
@@ -36,16 +36,15 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
-import org.apache.rocketmq.mqtt.ds.compat.EarlierFormats;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
@@ -80,20 +79,19 @@ final class DroppedEntriesTest {
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final InMemoryRoutes routes = new InMemoryRoutes();
     private final InMemoryCluster gateways = new InMemoryCluster();
-    private final Cluster cluster =
-            new Cluster(List.of(server.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
-    private final Nodes nodes = gateways.join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)));
+    private final Cluster cluster = TestClusters.of(
+            List.of(server.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
+    private final Nodes nodes = gateways.join("here");
     private final LmqMessageStore store = new LmqMessageStore(
             new TestSettings(server.address()).build().forSending(),
             cluster,
             new LmqMessageStore.Directories(
-                    new ParentTopics("default", Set.of()),
-                    new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
-                    new QueueDirectory(routes),
+                    new ParentTopics("default", Set.of(), Set.of()),
+                    new TopicDirectory(cluster, TestSettings.topicRules(false), "default", Set.of(), meters),
+                    new QueueDirectory(routes, false),
                     Buckets.inOwnQueues(),
                     new RecentBursts(),
-                    nodes,
-                    new EarlierFormats(nodes)),
+                    nodes),
             scheduler,
             new PauseDetector(),
             (queue, at, position, content, source) -> {
@@ -209,15 +207,27 @@ final class DroppedEntriesTest {
     }
 
     @Test
-    void readersCanSkipASecondCopyDuringAnUpgrade_MQTT_4_3_3_2() throws Exception {
-        gateways.join("earlier", Feature.compatibleWith("9dc8cae3"));
-        add("a", original(Map.of(MessageProperties.REFERENCE, "copies.burst")));
-        repeat();
+    void readersCanSkipASecondCopyForOtherQueues_MQTT_4_3_3_2() throws Exception {
+        Message wide = new Message(
+                new TopicName("a/b/c/d/e/f/g/h/i/j"), MESSAGE.payload(), MESSAGE.qos(), false, MESSAGE.publisher());
+        List<String> filters = List.of("a");
+        for (char level = 'b'; level <= 'j'; level++) { // more queues than one message can name
+            String named = "/" + level;
+            filters = filters.stream()
+                    .flatMap(start -> Stream.of(start + named, start + "/+"))
+                    .toList();
+        }
+        filters.forEach(filter -> routes.add(new TopicFilter(filter)));
+
+        done(store.appendOnce(wide, KEY, true, () -> true));
         routes.add(new TopicFilter("a/#"));
-        repeat();
+        done(store.appendOnce(wide, KEY, true, () -> true));
 
         OnceKeys fromTheStart = new OnceKeys(0, List.of(MessageCodec.uniqueKeyOf(KEY)));
-        assertThat(entriesOf(OLD)).map(OnceKeys::of).containsExactly(fromTheStart, fromTheStart);
+        assertThat(log)
+                .filteredOn(each -> !each.getTopic().equals("a"))
+                .map(OnceKeys::of)
+                .containsExactly(fromTheStart, fromTheStart);
     }
 
     @Test

@@ -33,6 +33,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.send.keys.UnindexedKeys;
@@ -52,7 +53,7 @@ final class DuplicateCheckTest {
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final CountingMeters meters = new CountingMeters();
     private final ScriptedServer server = new ScriptedServer();
-    private final Cluster cluster = new Cluster(
+    private final Cluster cluster = TestClusters.of(
             List.of(server.address()),
             TestSettings.OPEN,
             new InMemoryMetadata(new InMemoryRoutes()),

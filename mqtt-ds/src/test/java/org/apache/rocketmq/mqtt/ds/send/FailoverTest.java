@@ -47,6 +47,8 @@ import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
+import org.apache.rocketmq.mqtt.ds.broker.TrialSends;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
@@ -54,7 +56,6 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
-import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -79,8 +80,8 @@ final class FailoverTest {
     private final CountingMeters meters = new CountingMeters();
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final InMemoryRoutes routes = new InMemoryRoutes();
-    private final Cluster cluster =
-            new Cluster(List.of(names.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
+    private Cluster cluster = TestClusters.of(
+            List.of(names.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
 
     @AfterEach
     void close() {
@@ -116,8 +117,14 @@ final class FailoverTest {
 
     @Test
     void asksForTheRoleAfterEachSendIfMessagesHaveToReachASlave() throws Exception {
+        cluster.close();
+        cluster = TestClusters.withTrials(
+                names.address(),
+                new TrialSends(broker -> null, 3_000, true),
+                new InMemoryMetadata(routes),
+                scheduler,
+                meters);
         startWithController();
-        cluster.calls().sends().tryBrokersIn(broker -> null, 3_000, true);
         first.beforeAnswer = this::becomeSlave;
 
         SendCalls.Content content = new SendCalls.Content(Map.of("a", "b"), Payload.ofUtf8("x"));
@@ -370,13 +377,12 @@ final class FailoverTest {
                 settings.build().forSending(),
                 cluster,
                 new LmqMessageStore.Directories(
-                        new ParentTopics("default", Set.of()),
-                        new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
-                        new QueueDirectory(routes),
+                        new ParentTopics("default", Set.of(), Set.of()),
+                        new TopicDirectory(cluster, TestSettings.topicRules(false), "default", Set.of(), meters),
+                        new QueueDirectory(routes, false),
                         Buckets.inOwnQueues(),
                         new RecentBursts(),
-                        new SingleNode("alone"),
-                        new PresentFormats()),
+                        new SingleNode("alone")),
                 scheduler,
                 new PauseDetector(),
                 (queue, at, position, content, source) -> announced.add(position),

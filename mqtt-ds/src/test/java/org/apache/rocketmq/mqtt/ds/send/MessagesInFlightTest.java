@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +30,6 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -40,8 +38,8 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
-import org.apache.rocketmq.mqtt.ds.compat.EarlierFormats;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
@@ -81,24 +79,23 @@ final class MessagesInFlightTest {
     private final CountingMeters meters = new CountingMeters();
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final InMemoryRoutes routes = new InMemoryRoutes();
-    private final Cluster cluster =
-            new Cluster(List.of(names.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
+    private final Cluster cluster = TestClusters.of(
+            List.of(names.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
     private LmqMessageStore store = store(ClientIdUse.NONE);
     private volatile int bytesPerSend = 10;
 
     private LmqMessageStore store(ClientIdUse use) {
-        Nodes nodes = new InMemoryCluster().join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)));
+        Nodes nodes = new InMemoryCluster().join("here");
         return new LmqMessageStore(
                 new TestSettings(names.address()).clientIdUse(use).build().forSending(),
                 cluster,
                 new LmqMessageStore.Directories(
-                        new ParentTopics("default", Set.of()),
-                        new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
-                        new QueueDirectory(routes),
+                        new ParentTopics("default", Set.of(), Set.of()),
+                        new TopicDirectory(cluster, TestSettings.topicRules(false), "default", Set.of(), meters),
+                        new QueueDirectory(routes, false),
                         Buckets.inOwnQueues(),
                         new RecentBursts(),
-                        nodes,
-                        new EarlierFormats(nodes)),
+                        nodes),
                 scheduler,
                 new PauseDetector(),
                 (queue, at, position, content, source) -> {},

@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
@@ -117,12 +118,12 @@ final class OrderedSenderTest {
     }
 
     private SendContext context() {
-        Cluster cluster = new Cluster(
+        Cluster cluster = TestClusters.of(
                 List.of("127.0.0.1:1"), TestSettings.OPEN, new InMemoryMetadata(new InMemoryRoutes()), delayed, meters);
         BrokerCalls calls = Brokers.silent();
         return new SendContext(
                 loops,
-                new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
+                new TopicDirectory(cluster, TestSettings.topicRules(false), "default", Set.of(), meters),
                 calls,
                 new BatchSender(calls.sends(), loops, 1_000),
                 new DuplicateCheck(

@@ -53,13 +53,13 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.fetch.ScriptedQueue;
-import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.send.FailoverTest.OfConnection;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -85,8 +85,8 @@ final class PublisherSequenceTest {
     private final CountingMeters meters = new CountingMeters();
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final InMemoryRoutes routes = new InMemoryRoutes();
-    private final Cluster cluster =
-            new Cluster(List.of(server.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
+    private final Cluster cluster = TestClusters.of(
+            List.of(server.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
     private final List<String> sent = new CopyOnWriteArrayList<>();
     private final List<String> offered = new CopyOnWriteArrayList<>();
     /** One for each step that has stored a message to {@code a/1}. */
@@ -152,13 +152,12 @@ final class PublisherSequenceTest {
                 settings.build().forSending(),
                 cluster,
                 new LmqMessageStore.Directories(
-                        new ParentTopics("default", Set.of()),
-                        new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
-                        new QueueDirectory(routes),
+                        new ParentTopics("default", Set.of(), Set.of()),
+                        new TopicDirectory(cluster, TestSettings.topicRules(false), "default", Set.of(), meters),
+                        new QueueDirectory(routes, false),
                         Buckets.inOwnQueues(),
                         new RecentBursts(),
-                        new SingleNode("alone"),
-                        new PresentFormats()),
+                        new SingleNode("alone")),
                 scheduler,
                 new PauseDetector(),
                 new Peer(),

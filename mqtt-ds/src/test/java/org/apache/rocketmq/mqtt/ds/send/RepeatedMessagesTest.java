@@ -39,6 +39,7 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
@@ -46,7 +47,6 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
-import org.apache.rocketmq.mqtt.ds.internal.PresentFormats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -65,8 +65,8 @@ final class RepeatedMessagesTest {
     private final CountingMeters meters = new CountingMeters();
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final InMemoryRoutes routes = new InMemoryRoutes();
-    private final Cluster cluster =
-            new Cluster(List.of(server.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
+    private final Cluster cluster = TestClusters.of(
+            List.of(server.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
     private final AtomicLong clock = new AtomicLong();
     private final PauseDetector pauses = new PauseDetector(clock::get);
     private final List<Long> announced = new CopyOnWriteArrayList<>();
@@ -75,13 +75,12 @@ final class RepeatedMessagesTest {
             new TestSettings(server.address()).build().forSending(),
             cluster,
             new LmqMessageStore.Directories(
-                    new ParentTopics("default", Set.of()),
-                    new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
-                    new QueueDirectory(routes),
+                    new ParentTopics("default", Set.of(), Set.of()),
+                    new TopicDirectory(cluster, TestSettings.topicRules(false), "default", Set.of(), meters),
+                    new QueueDirectory(routes, false),
                     Buckets.inOwnQueues(),
                     new RecentBursts(),
-                    new SingleNode("alone"),
-                    new PresentFormats()),
+                    new SingleNode("alone")),
             scheduler,
             pauses,
             (queue, at, position, content, source) -> {

@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.remoting.exception.RemotingCommandException;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -39,7 +40,7 @@ final class ReplySenderTest {
     private final ScriptedServer second = new ScriptedServer().endsAt(500);
     private final CountingMeters meters = new CountingMeters();
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
-    private final Cluster cluster = new Cluster(
+    private final Cluster cluster = TestClusters.of(
             List.of(names.address()), TestSettings.OPEN, new InMemoryMetadata(new InMemoryRoutes()), scheduler, meters);
     private final ReplySender replies = new ReplySender(cluster, 3_000, meters);
     private final List<String> asked = new CopyOnWriteArrayList<>();

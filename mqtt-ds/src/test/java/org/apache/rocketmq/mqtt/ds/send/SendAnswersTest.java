@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -33,7 +32,6 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -42,8 +40,8 @@ import org.apache.rocketmq.mqtt.ds.StoreSettings;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
-import org.apache.rocketmq.mqtt.ds.compat.EarlierFormats;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
@@ -78,8 +76,8 @@ final class SendAnswersTest {
     private final CountingMeters meters = new CountingMeters();
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final InMemoryRoutes routes = new InMemoryRoutes();
-    private final Cluster cluster =
-            new Cluster(List.of(names.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
+    private final Cluster cluster = TestClusters.of(
+            List.of(names.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
     private final StoreSettings settings = new TestSettings(names.address()).build();
     private final LmqMessageStore store = store(settings);
 
@@ -303,18 +301,17 @@ final class SendAnswersTest {
     }
 
     private LmqMessageStore store(StoreSettings with) {
-        Nodes nodes = new InMemoryCluster().join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)));
+        Nodes nodes = new InMemoryCluster().join("here");
         return new LmqMessageStore(
                 with.forSending(),
                 cluster,
                 new LmqMessageStore.Directories(
-                        new ParentTopics("default", Set.of()),
-                        new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
-                        new QueueDirectory(routes),
+                        new ParentTopics("default", Set.of(), Set.of()),
+                        new TopicDirectory(cluster, TestSettings.topicRules(false), "default", Set.of(), meters),
+                        new QueueDirectory(routes, false),
                         Buckets.inOwnQueues(),
                         new RecentBursts(),
-                        nodes,
-                        new EarlierFormats(nodes)),
+                        nodes),
                 scheduler,
                 new PauseDetector(),
                 (queue, at, position, content, source) -> withContent.add(content != null),

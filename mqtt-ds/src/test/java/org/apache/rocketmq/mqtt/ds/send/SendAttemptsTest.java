@@ -41,6 +41,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
@@ -81,9 +82,10 @@ final class SendAttemptsTest {
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final ManualHost clock = new ManualHost();
     private final PauseDetector pauses = new PauseDetector(() -> 0);
-    private final Cluster cluster = new Cluster(
+    private final Cluster cluster = TestClusters.of(
             List.of(names.address()), TestSettings.OPEN, new InMemoryMetadata(new InMemoryRoutes()), scheduler, meters);
-    private final TopicDirectory topics = new TopicDirectory(cluster, false, 1, "default", Set.of(), meters);
+    private final TopicDirectory topics =
+            new TopicDirectory(cluster, TestSettings.topicRules(false), "default", Set.of(), meters);
     private Broker a;
     private Broker b;
     private TopicQueues queues;

@@ -27,7 +27,7 @@ public record CommitLogBookmarks(String broker) {
     private static final String EPOCH = "/epoch";
     private static final String MARKED = "/marked";
 
-    /** The mark that the three before belong to. It differs if the earlier release wrote the last mark. */
+    /** The mark that the three before belong to. It differs in stored data whose last mark is from an earlier release. */
     private static final String TERM_MARK = "/term-mark";
 
     /** The mark at the orderly end of a gateway. */

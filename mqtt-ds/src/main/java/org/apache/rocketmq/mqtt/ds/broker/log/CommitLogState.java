@@ -48,11 +48,6 @@ public record CommitLogState(
     /** Leaves 256 generations in which the stored messages can still be read. */
     private static final long LAST_POSITION = Long.MAX_VALUE - 256 * STEP;
 
-    /** Releases before format 6 lose messages from offset 2^50 on. These leave a month and 20 minutes at 50 MB/s. */
-    private static final long LONG_FOR_FORMAT_5 = STEP - (1L << 47);
-
-    private static final long LAST_OF_FORMAT_5 = STEP - (1L << 36);
-
     /** How many further messages can get a log position. */
     public enum Room {
         AMPLE,
@@ -114,16 +109,11 @@ public record CommitLogState(
         return mark < MANY_POSITIONS;
     }
 
-    /** @param hasLongLogs whether all gateways can read offsets from 2^50 on */
-    public Room room(boolean hasLongLogs) {
-        long end = hasLongLogs || mark < 0 ? 0 : offsetOf(mark);
-        if (isExhausted() || end >= LAST_OF_FORMAT_5) {
-            return Room.NONE;
-        }
-        return hasSpareGenerations() && end < LONG_FOR_FORMAT_5 ? Room.AMPLE : Room.SHORT;
+    public Room room() {
+        return isExhausted() ? Room.NONE : hasSpareGenerations() ? Room.AMPLE : Room.SHORT;
     }
 
-    /** Whether no release has positions for further messages. */
+    /** Whether no positions are left for further messages. */
     public boolean isExhausted() {
         return mark >= LAST_POSITION;
     }

@@ -11,12 +11,9 @@ import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.Connector;
-import org.apache.rocketmq.mqtt.ds.broker.remoting.RuntimeInfo;
 import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
-import org.apache.rocketmq.remoting.protocol.body.KVTable;
 
 /** Asks the servers of a cluster for their {@link BrokerFacts}, over its own connections. Thread-safe. */
 public final class ClusterInspection implements AutoCloseable {
@@ -47,15 +44,6 @@ public final class ClusterInspection implements AutoCloseable {
         return new BrokerFactsCalls(client)
                 .lightQueueCount(server.address())
                 .thenApply(count -> count.map(BrokerFactsCalls.LightQueueCount::queues));
-    }
-
-    /** The offset at which a server's commit log ends; empty if it does not tell. Never fails. */
-    public CompletionStage<Optional<Long>> logEnd(BrokerFacts.Server server) {
-        return client.call(server.address(), RequestCode.GET_BROKER_RUNTIME_INFO, null)
-                .thenApply(response ->
-                        Optional.of(RuntimeInfo.logEnd(AsyncRemotingClient.body("runtime info", response, KVTable.class)
-                                .getTable())))
-                .exceptionally(fault -> Optional.empty()); // the trial of the same request reports that
     }
 
     /** The topics of a cluster, except those that brokers create for themselves. Also asks for the route of one. */

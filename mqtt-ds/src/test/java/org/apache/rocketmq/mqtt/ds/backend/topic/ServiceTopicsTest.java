@@ -27,7 +27,7 @@ final class ServiceTopicsTest {
     void routesFromOtherTopicsOnlyWhatIsMeantForDevices(
             String feedTopic, String topic, String properties, boolean isRouted) {
         ServiceTopics topics = new ServiceTopics(
-                new ParentTopics("default", Set.of()), feedTopic == null ? Set.of() : Set.of(feedTopic));
+                new ParentTopics("default", Set.of(), Set.of()), feedTopic == null ? Set.of() : Set.of(feedTopic));
         MessageExt message = new MessageExt();
         message.setTopic(topic);
         message.putUserProperty("originMqttTopic", "demo/door");
