@@ -76,15 +76,6 @@ launch_main() {
     launch_part gateway "$INSTALL/lib/*:$HOME_DIR/ext/*" "${MQTT_JAVA_OPTS:--Xms256m -Xmx1g}" Gateway "$1"
 }
 
-# Builds of format 2 read light queues only from files, so they stay there, or move back, while the way back is open.
-light_queues_in_rocksdb() {
-    release=${MQTT_COMPATIBLE_WITH:-$(sed -n 's/^[[:space:]]*compatibleWith[[:space:]]*[=:]//p' "$CONF"/*.conf 2>/dev/null)}
-    case $(printf '%s' "$release" | tr -d '[:space:]') in
-        2 | *[dD]44[aA]9946*) printf false ;;
-        *) printf true ;;
-    esac
-}
-
 # Sets port, and the variables of a gateway beside the embedded RocketMQ.
 use_embedded() {
     port=${MQTT_EMBEDDED_NAMESRV_PORT:-9876}
@@ -107,7 +98,6 @@ start_embedded() {
             -Dlogback.configurationFile="$(conf_file logback-embedded.xml)" \
             org.apache.rocketmq.mqtt.embedded.EmbeddedRocketMqMain \
             --data "$EMBEDDED_DATA" \
-            --set "combineCQUseRocksdbForLmq=$(light_queues_in_rocksdb)" \
             --namesrv-port "$port" \
             --broker-port "${MQTT_EMBEDDED_BROKER_PORT:-10911}" \
             --warm-up \

@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.embedded.queue;
 
-import com.sun.management.UnixOperatingSystemMXBean;
-import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -15,13 +12,10 @@ import org.apache.rocketmq.store.config.MessageStoreConfig;
 import org.apache.rocketmq.store.config.StorePathConfigHelper;
 
 /**
- * Loads a new message store with its light queues in RocksDB or in files, and moves them if the last run had them in the
- * other place. Afterwards every stored message is in its light queues. A start that is interrupted can be repeated.
+ * Loads a new message store with its light queues in RocksDB or in files. Queues in files can move to RocksDB, but
+ * not back. Afterwards every stored message is in its light queues. A start that is interrupted can be repeated.
  */
 public final class LightQueueStart {
-
-    /** For connections, the commit log and other queues. */
-    private static final int SPARE_FILES = 100;
 
     private final DefaultMessageStore store;
     private final MessageStoreConfig config;
@@ -77,36 +71,14 @@ public final class LightQueueStart {
         config.setUseSeparateStorePathForRocksdbCQ(true);
     }
 
-    /** Like {@link #inRocksDb}. Fails if there are more light queues than this process may open files. */
+    /** Like {@link #inRocksDb}. Fails for a store that has the index, because files would lack its messages. */
     public boolean inFiles(Callable<Boolean> load) throws Exception {
+        if (Files.exists(folder)) {
+            throw new IllegalStateException("they are in " + folder
+                    + ", and cannot move back to files (expected: combineCQUseRocksdbForLmq=true)");
+        }
         fileSize.adapt();
-        if (!Files.exists(folder)) {
-            trash.emptyInBackground();
-            return load.call();
-        }
-        try (LightQueueIndex index = new LightQueueIndex(folder)) {
-            requireFiles(index.queues());
-            if (!load.call()) {
-                return false;
-            }
-            new LogIndexer(index, store.getCommitLog(), queue -> {}).catchUp();
-            index.removeBefore(store.getMinPhyOffset(), queue -> true);
-            index.forEach((queue, range) -> QueueFiles.write(queue, range, index, store.getQueueStore()));
-        }
-        store.getQueueStore().flush();
-        store.recoverTopicQueueTable();
-        trash.add(List.of(folder));
         trash.emptyInBackground();
-        return true;
-    }
-
-    private static void requireFiles(int queues) {
-        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-            long free = system.getMaxFileDescriptorCount() - system.getOpenFileDescriptorCount() - SPARE_FILES;
-            if (queues > free) {
-                throw new IllegalStateException(queues + " light queues need an open file each (expected: at most "
-                        + free + "). Raise the limit of open files, or leave them in RocksDB");
-            }
-        }
+        return load.call();
     }
 }

@@ -8,17 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.rocketmq.store.DispatchRequest;
-import org.apache.rocketmq.store.queue.ConsumeQueueInterface;
-import org.apache.rocketmq.store.queue.ConsumeQueueStoreInterface;
 
-/** Copies light queues between RocketMQ's files and the index, with their offsets. A copy can be repeated. */
+/** Moves light queues from RocketMQ's files to the index, with their offsets. A move can be repeated. */
 final class QueueFiles {
 
     /** RocketMQ fills a file with entries of this size up to the first offset of its queue. */
     private static final int BLANK = Integer.MAX_VALUE;
-
-    private static final int ENTRIES_PER_PAGE = 1_000;
 
     private QueueFiles() {}
 
@@ -61,32 +56,6 @@ final class QueueFiles {
             if (entry.size() != BLANK) {
                 index.add(queue, entry);
             }
-        }
-    }
-
-    /** Replaces a queue in RocketMQ's files by that of the index. */
-    static void write(String queue, Range range, LightQueueIndex index, ConsumeQueueStoreInterface files) {
-        files.deleteTopic(queue);
-        if (!range.exists()) {
-            return;
-        }
-        ConsumeQueueInterface target = files.findOrCreateConsumeQueue(queue, 0);
-        List<Entry> page = index.entries(queue, range.start(), range.end(), ENTRIES_PER_PAGE);
-        if (page.isEmpty()) { // a file keeps the end of a queue only with an entry; this one has expired
-            write(new Entry(range.end() - 1, 0, 1, 0), target);
-        }
-        while (!page.isEmpty()) {
-            page.forEach(entry -> write(entry, target));
-            page = index.entries(queue, page.get(page.size() - 1).offset() + 1, range.end(), ENTRIES_PER_PAGE);
-        }
-    }
-
-    private static void write(Entry entry, ConsumeQueueInterface target) {
-        String queue = target.getTopic();
-        target.putMessagePositionInfoWrapper(
-                new DispatchRequest(queue, 0, entry.offset(), entry.position(), entry.size(), entry.tagsCode()));
-        if (target.getMaxPhysicOffset() != entry.position() + entry.size()) {
-            throw new IllegalStateException("the file of light queue " + queue + " cannot be written");
         }
     }
 

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.embedded.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,7 +143,7 @@ final class LightQueueStartTest {
         assertThat(large.read("parent")).isEqualTo(numbered(start, 42));
         assertThat(expired.resolve("consumequeue/parent/0").toFile().list()).hasSize(2);
 
-        TestStore small = started(large.killed(unused()), false);
+        TestStore small = started(large.killed(unused()), true);
         small.send(A, "42");
         assertThat(List.of(small.read("parent"), small.read(A))).containsOnly(numbered(start, 43));
     }
@@ -167,7 +168,7 @@ final class LightQueueStartTest {
     }
 
     @Test
-    void queueOfExpiredMessagesKeepsItsEndOnTheWayToRocksDbAndBack() throws Exception {
+    void queueOfExpiredMessagesKeepsItsEndOnTheWayToRocksDb() throws Exception {
         TestStore first = started(unused(), false);
         first.send(A, "expires", "expires too");
         first.send(B, numbers(20));
@@ -178,13 +179,20 @@ final class LightQueueStartTest {
         int start = (int) inRocksDb.store.getMinOffsetInQueue(B, 0);
         assertThat(start).isBetween(1, 19);
         assertThat(inRocksDb.read(A)).isEmpty();
-        inRocksDb.send(B + "," + C, "20");
+        inRocksDb.send(A + "," + B, "20");
 
-        TestStore inFiles = started(inRocksDb.killed(unused()), false);
-        inFiles.send(A + "," + B, "21");
-        assertThat(inFiles.read(A)).containsExactly("2:21");
-        assertThat(inFiles.read(B)).isEqualTo(numbered(start, 22));
-        assertThat(inFiles.read(C)).containsExactly("0:20");
-        assertThat(inFiles.folder.resolve("lightqueues")).doesNotExist();
+        assertThat(inRocksDb.read(A)).containsExactly("2:20");
+        assertThat(inRocksDb.read(B)).isEqualTo(numbered(start, 21));
+    }
+
+    @Test
+    void refusesToMoveBackToFilesAndKeepsTheMessages() throws Exception {
+        TestStore first = started(unused(), true);
+        first.send(A, numbers(3));
+        Path data = first.killed(unused());
+
+        assertThatThrownBy(() -> started(data, false)).hasMessageContaining("cannot move back to files");
+
+        assertThat(started(data, true).read(A)).isEqualTo(numbered(0, 3));
     }
 }
