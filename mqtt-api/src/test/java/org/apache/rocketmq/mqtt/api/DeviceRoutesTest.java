@@ -177,19 +177,43 @@ final class DeviceRoutesTest {
     }
 
     @Test
-    void aForwardWithoutAModeHasTheFormatOfEarlierReleases() throws Exception {
-        assertThat(gateway.send("PUT", "/forwards/f", FORWARD + ",\"mode\":\"binary\"}")
-                        .body())
-                .contains("\"mode\":\"binary\",\"batchSize\":1,\"maxRequests\":100");
-        assertThat(gateway.send("PUT", "/forwards/f", FORWARD + "}").body())
-                .contains("\"mode\":\"legacy\",\"batchSize\":500,\"maxRequests\":1,");
+    void aNewForwardIsBinary() throws Exception {
+        String binary = "\"mode\":\"binary\",\"batchSize\":1,\"maxRequests\":100,";
+        assertThat(saveForward("")).contains(binary);
+
+        assertThat(ctl("forwards", "bridge", "f", "mqtt://127.0.0.1:1", "out:a")).isZero();
+        assertThat(saveForward("")).as("a bridge has no mode to keep").contains(binary);
+    }
+
+    @Test
+    void aSaveWithoutAModeKeepsTheModeAndItsLimits() throws Exception {
+        saveForward(",\"mode\":\"batched\",\"batchSize\":9,\"maxRequests\":2");
+
+        assertThat(saveForward("")).contains("\"mode\":\"batched\",\"batchSize\":9,\"maxRequests\":2,");
+        assertThat(saveForward(",\"batchSize\":7")).contains("\"mode\":\"batched\",\"batchSize\":7,\"maxRequests\":2,");
+        assertThat(saveForward(",\"mode\":\"structured\""))
+                .contains("\"mode\":\"structured\",\"batchSize\":1,\"maxRequests\":100,");
+        assertThat(ctl("forwards", "save", "f", "http://127.0.0.1:2/", "b")).isZero();
+        assertThat(printed()).contains("structured");
+    }
+
+    @Test
+    void aRefusedFormatNamesTheModeToTake() throws Exception {
+        assertThat(saveForward(",\"mode\":\"legacy\"")).contains("legacy", "expected: binary", "structured", "batched");
+        assertThat(saveForward(",\"batchSize\":9")).contains("batchSize: 9 (expected: 1, or the mode batched)");
+        assertThat(ctl("forwards", "save", "f", "http://127.0.0.1:1/", "a", "--mode", "legacy")).isEqualTo(64);
+        assertThat(printed()).contains("binary, structured, batched");
+        assertThat(gateway.send("GET", "/forwards/f", "").statusCode()).isEqualTo(404);
+    }
+
+    private String saveForward(String settings) throws Exception {
+        return gateway.send("PUT", "/forwards/f", FORWARD + settings + "}").body();
     }
 
     @Test
     void onlyAdminsTestAForward() throws Exception {
         assertThat(ctl("forwards", "save", "f", "http://127.0.0.1:1/", "a/+/#", "--mode", "structured"))
                 .isZero();
-        assertThat(printed()).doesNotContain("legacy");
         assertThat(status("operator", "POST", "/forwards/f/test", "")).isEqualTo(403);
         assertThat(status(TestGateway.ADMIN, "POST", "/forwards/f/test?topic=a/%23", ""))
                 .isEqualTo(400);
@@ -405,10 +429,11 @@ final class DeviceRoutesTest {
                         "b,c",
                         "--secretFile",
                         secret,
-                        "--batchSize",
+                        "--mode",
+"batched",
+"--batchSize",
                         "9"))
                 .isZero();
-        assertThat(printed()).contains("expected: --mode binary");
         assertThat(gateway.devices.forwards.load().toCompletableFuture().join())
                 .singleElement()
                 .satisfies(saved -> {

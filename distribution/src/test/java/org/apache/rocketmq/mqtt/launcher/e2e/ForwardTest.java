@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.e2e;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -70,9 +71,13 @@ final class ForwardTest extends DeviceFixture {
     }
 
     private Answer save(String name, String path, String... filters) {
+        return saveAs("batched", name, path, filters);
+    }
+
+    private Answer saveAs(String mode, String name, String path, String... filters) {
         String url = "http://127.0.0.1:" + receiver.getAddress().getPort() + path;
         return done(
-                "PUT", "/forwards/" + name, "{'url':'" + url + "','filters':['" + String.join("','", filters) + "']}");
+                "PUT", "/forwards/" + name, "{'mode':'" + mode + "','url':'" + url + "','filters':['" + String.join("','", filters) + "']}");
     }
 
     private List<String> dataUpTo(String last) {
@@ -91,7 +96,7 @@ final class ForwardTest extends DeviceFixture {
     @Test
     void aReceiverThatRefusesAllIsAProblemAndNoClient() {
         statusOfBody = body -> 400;
-        save(first, "/events", first + "/#");
+        saveAs("structured", first, "/events", first + "/#");
         try (Device device = new Device(gateway)) {
             device.publishNumbers(number -> first, 0, 3).join();
         }
@@ -104,14 +109,27 @@ final class ForwardTest extends DeviceFixture {
     }
 
     @Test
-    void aReceiverThatKnowsNoBatchesGetsSingleEvents() {
-        statusOfBody = body -> body.startsWith("[") ? 400 : 200;
+    void aReceiverThatRefusesArraysGetsAllMessagesAfterAChangeOfTheMode() {
+        AtomicInteger emptyArrays = new AtomicInteger();
+        statusOfBody = body -> {
+            emptyArrays.addAndGet(body.equals("[]") ? 1 : 0);
+            return body.startsWith("[") ? 400 : 200;
+        };
         save(first, "/events", first + "/#");
         try (Device device = new Device(gateway)) {
             device.publishNumbers(number -> first, 0, 30).join();
         }
+        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS).untilAsserted(() -> {
+            assertThat(emptyArrays).hasValueGreaterThan(3);
+            assertThat(get("/forwards/" + first).body().toString())
+                    .contains("refuses arrays", "\"behind\":30", "\"deadLetters\":0");
+            assertThat(get("/overview").body().toString()).contains("refuses arrays");
+        });
+
+        saveAs("structured", first, "/events", first + "/#");
 
         assertThat(dataUpTo("29")).isEqualTo(numbers(30));
+        assertThat(get("/forwards/" + first).body().toString()).contains("\"deadLetters\":0").doesNotContain("problem");
     }
 
     @Test
@@ -155,7 +173,7 @@ final class ForwardTest extends DeviceFixture {
 
     @Test
     void onlyTheRefusedMessageOfABatchBecomesADeadLetter() {
-        statusOfBody = body -> body.contains("\"data\":13}") ? 422 : 200;
+        statusOfBody = body -> body.contains("\"data\":\"13\"}") ? 422 : 200;
         String session = "/clients/" + encoded(save(first, "/events", first).text("session"));
         try (Device device = new Device(gateway)) {
             device.publishNumbers(number -> first, 0, 50).join();

@@ -42,8 +42,8 @@ record Command(
         ONLY_TEXT,
         /** The exit code tells the property {@code isAccepted}. */
         ACCEPTANCE,
-        /** A warning if the option {@code mode} is missing. */
-        MODE_WARNING,
+        /** A warning if a filter begins like a direction of a bridge. */
+        DIRECTION_WARNING,
         /** Before the question: a warning if no other gateway is ready. */
         OTHER_GATEWAYS,
         /** At the end: whether the bridge is connected. */

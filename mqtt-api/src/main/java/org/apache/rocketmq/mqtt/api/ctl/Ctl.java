@@ -162,7 +162,7 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
                         ONE_PAGE,
                         ONLY_TEXT,
                         ACCEPTANCE,
-                        MODE_WARNING,
+                        DIRECTION_WARNING,
                         BRIDGE_STATE,
                         SIZES,
                         DELETED -> {}
@@ -176,13 +176,7 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
         } else {
             out.println(answer.body());
         }
-        if (command.addition() == Command.Addition.MODE_WARNING
-                && !arguments.options().containsKey("mode")
-                && shown.get("url").getAsString().startsWith("http")) {
-            messages.println(
-                    "mqttctl: the forward has the mode legacy, which many receivers cannot read (expected: --mode binary)");
-        }
-        if (command.addition() == Command.Addition.MODE_WARNING) {
+        if (command.addition() == Command.Addition.DIRECTION_WARNING) {
             arguments.values().stream()
                     .skip(2)
                     .filter(Bridge::beginsWithDirection)

@@ -48,8 +48,8 @@ final class DeviceCommands {
             Command.put("forwards save NAME URL " + Command.FILTERS, "/forwards/{name}")
                     .options("mode", "batchSize", "maxRequests", "secretFile", "tokenFile", "reason")
                     .help(
-                            "adds or replaces a forward; --mode binary suits most receivers, and without a mode they get batches; secret and token stay unless the URL changes, and an empty file removes them")
-                    .with(Command.Addition.MODE_WARNING),
+                            "adds or replaces a forward; without --mode, a new one is binary, and a stored one keeps its mode; secret and token stay unless the URL changes, and an empty file removes them")
+                    .with(Command.Addition.DIRECTION_WARNING),
             Command.put("forwards bridge NAME URL " + Command.DIRECTED_FILTERS, "/forwards/{name}")
                     .options(
                             "localPrefix",

@@ -22,9 +22,7 @@ public final class ForwardTest implements Scenario {
             if (!options.get("mode").equals("binary")) {
                 settings.put("batchSize", options.number("batch"));
             }
-            if (!options.hasDefaultValue("mode")) { // earlier releases know no mode
-                settings.put("mode", options.get("mode"));
-            }
+            settings.put("mode", options.get("mode"));
             forward.send("PUT", Report.json(settings));
             return forward;
         }

@@ -73,7 +73,7 @@ final class ForwardDeletionTest {
                     "",
                     "",
                     version,
-                    Forward.Mode.LEGACY,
+                    Forward.Mode.STRUCTURED,
                     1)));
             finish(forwarding.reload());
             await().until(() ->

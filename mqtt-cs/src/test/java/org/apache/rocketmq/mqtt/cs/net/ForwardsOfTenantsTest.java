@@ -126,7 +126,7 @@ final class ForwardsOfTenantsTest {
                                 "",
                                 "",
                                 version,
-                                Forward.Mode.LEGACY,
+                                Forward.Mode.STRUCTURED,
                                 1)
                         .in(each)));
             }

@@ -71,22 +71,6 @@ record EventData(Payload payload, String type, Form form) {
         return new EventData(payload, type, type.startsWith("text/") ? Form.TEXT : Form.BASE64);
     }
 
-    /** As release 9dc8cae3 wrote it: all valid JSON is JSON, and a type is passed on only if the payload fits it. */
-    static EventData legacy(Message message) {
-        Payload payload = message.payload();
-        String type = declaredType(message);
-        String text = textOf(payload);
-        if (type != null && !JSON_TYPE.matcher(type).matches()) {
-            return new EventData(payload, type, text != null && type.startsWith("text/") ? Form.TEXT : Form.BASE64);
-        }
-        if (text == null) {
-            return new EventData(payload, BYTES, Form.BASE64);
-        }
-        return isJson(text)
-                ? new EventData(payload, type == null ? JSON : type, Form.JSON)
-                : new EventData(payload, "text/plain", Form.TEXT);
-    }
-
     private static @Nullable String declaredType(Message message) {
         String declared = message.properties().contentType();
         return declared != null && MEDIA_TYPE.matcher(declared).matches() ? declared : null;

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.apache.rocketmq.mqtt.common.internal.forward.Answer;
@@ -33,15 +32,14 @@ public final class ForwardWebhook implements ForwardTarget {
     private final MessageEvents events;
     private final WebhookClient client;
     private final Host host;
-    /** Many receivers cannot read a batch, and the owner of a legacy forward has not asked for batches. */
-    private final Substitute singleEvents = new Substitute(Set.of(400, 413, 415, 422));
-    /** Google's Functions Framework 5 answers each body of the type text/plain with status 500. */
-    private final Substitute textAsBytes = new Substitute(Set.of());
+    private final ArraySupport arrays;
+    private final TextSupport plainText = new TextSupport();
 
     public ForwardWebhook(Forward forward, Meters meters, Host host) {
         this.forward = forward;
-        this.events = new MessageEvents(forward.name(), forward.mode() == Mode.LEGACY);
+        this.events = new MessageEvents(forward.name());
         this.host = host;
+        this.arrays = new ArraySupport(forward.toString());
         this.client = new WebhookClient(
                 new WebhookSettings(forward.url(), forward.secret(), false, forward.token()),
                 new WebhookClient.Purpose(
@@ -54,7 +52,21 @@ public final class ForwardWebhook implements ForwardTarget {
 
     @Override
     public CompletionStage<List<Answer>> send(List<Item> messages, Duration limit) {
-        return post(messages, limit).thenApply(result -> List.of(result.answer()));
+        CompletionStage<Result> result = post(messages, limit);
+        CompletionStage<Answer> answer = forward.mode() == Mode.BATCHED
+                ? result.thenCompose(ofBatch -> answerToBatch(messages, ofBatch, limit))
+                : result.thenApply(Result::answer);
+        return answer.thenApply(List::of);
+    }
+
+    /** The session halves a refused batch, and makes a dead letter of a single message. So that refusal is checked. */
+    private CompletionStage<Answer> answerToBatch(List<Item> items, Result result, Duration limit) {
+        if (result.answer().kind() != Kind.REFUSED || items.size() > 1 || !arrays.canBeTested()) {
+            return CompletableFuture.completedStage(arrays.afterBatch(result));
+        }
+        return afterPause(result)
+                .thenCompose(over -> client.send(() -> events.emptyBatch(items.getFirst()), limit))
+                .thenApply(ofEmpty -> arrays.afterEmptyBatch(result, ofEmpty));
     }
 
     private CompletionStage<Result> post(List<Item> items, Duration limit) {
@@ -63,7 +75,6 @@ public final class ForwardWebhook implements ForwardTarget {
             case STRUCTURED -> structured(first, limit);
             case BINARY -> binary(first, limit);
             case BATCHED -> client.send(() -> events.batch(items), limit);
-            case LEGACY -> forward.batchSize() == 1 ? structured(first, limit) : legacyBatch(items, limit);
         };
     }
 
@@ -76,13 +87,13 @@ public final class ForwardWebhook implements ForwardTarget {
     }
 
     private CompletionStage<Result> binary(Item item, Duration limit) {
-        if (textAsBytes.isNeeded() && EventData.of(item.message()).isPlainText()) {
+        if (plainText.needsBytes() && EventData.of(item.message()).isPlainText()) {
             return asBytes(item, limit);
         }
         return client.send(() -> events.binary(item), limit).thenCompose(result -> {
             EventData data = EventData.of(item.message());
-            if (data.isPlainText() && textAsBytes.offerAfter(result.status())) {
-                return offer(textAsBytes, result, () -> asBytes(item, limit), "text/plain, and gets text as bytes");
+            if (data.isPlainText() && plainText.offersBytesAfter(result.status())) {
+                return offerAsBytes(item, result, limit);
             }
             if (UNREAD_BINARY.contains(result.status()) && events.hasLargeHeaders(item)) {
                 return afterPause(result).thenCompose(over -> structured(item, limit));
@@ -93,31 +104,13 @@ public final class ForwardWebhook implements ForwardTarget {
         });
     }
 
-    private CompletionStage<Result> legacyBatch(List<Item> items, Duration limit) {
-        if (singleEvents.isNeeded()) {
-            return items.size() == 1
-                    ? structured(items.get(0), limit)
-                    : CompletableFuture.completedStage(new Result(Answer.refused("it reads no batches"), null));
-        }
-        return client.send(() -> events.batch(items), limit)
-                .thenCompose(result ->
-                        (items.size() == 1 || isAccepted(result)) && singleEvents.offerAfter(result.status())
-                                ? offer(
-                                        singleEvents,
-                                        result,
-                                        () -> structured(items.get(0), limit),
-                                        "batches, and gets single events")
-                                : CompletableFuture.completedStage(result));
-    }
-
-    /** A receiver that reads only the usual request refuses the substitute, which must not make a dead letter. */
-    private CompletionStage<Result> offer(
-            Substitute substitute, Result usual, Supplier<CompletionStage<Result>> request, String lesson) {
-        return afterPause(usual).thenCompose(over -> request.get()).thenApply(result -> {
-            if (isAccepted(result) && substitute.wasAccepted()) {
-                LOG.warn("{} cannot read {} (expected: mode structured)", forward, lesson);
+    /** A receiver that reads only text refuses the bytes, which must not make a dead letter. */
+    private CompletionStage<Result> offerAsBytes(Item item, Result asText, Duration limit) {
+        return afterPause(asText).thenCompose(over -> asBytes(item, limit)).thenApply(result -> {
+            if (isAccepted(result) && plainText.acceptedBytes()) {
+                LOG.warn("{} cannot read text/plain, and gets text as bytes (expected: mode structured)", forward);
             }
-            return result.answer().kind() == Kind.REFUSED ? usual : result;
+            return result.answer().kind() == Kind.REFUSED ? asText : result;
         });
     }
 
@@ -133,7 +126,7 @@ public final class ForwardWebhook implements ForwardTarget {
 
     @Override
     public CompletionStage<Trial> test(Item message) {
-        textAsBytes.offerAfterNextError();
+        plainText.offerBytesAfterNextError();
         return host.within(TEST_LIMIT.plusSeconds(1), post(List.of(message), TEST_LIMIT))
                 .handle((result, late) -> {
                     Reply reply = late == null ? result.reply() : null;

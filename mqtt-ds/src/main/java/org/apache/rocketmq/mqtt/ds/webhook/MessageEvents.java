@@ -24,12 +24,8 @@ import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 
-/**
- * Writes the messages of a forward in the content modes of CloudEvents 1.0: see docs/guides/forwarding.md.
- *
- * @param isLegacy whether payloads are written as release 9dc8cae3 did
- */
-record MessageEvents(String forward, boolean isLegacy) {
+/** Writes the messages of a forward in the content modes of CloudEvents 1.0: see docs/guides/forwarding.md. */
+record MessageEvents(String forward) {
     private static final String BATCH_TYPE = "application/cloudevents-batch+json; charset=utf-8";
     private static final String TYPE = "org.apache.rocketmq.mqtt.message.v1";
     private static final String EVENT_TYPES = "application/cloudevents";
@@ -41,6 +37,11 @@ record MessageEvents(String forward, boolean isLegacy) {
 
     CloudEvent batch(List<Item> items) {
         return json(items, true);
+    }
+
+    /** @param cause the message for whose sake it is sent */
+    CloudEvent emptyBatch(Item cause) {
+        return event(cause, BATCH_TYPE, Map.of(), "[]".getBytes(StandardCharsets.UTF_8));
     }
 
     CloudEvent structured(Item item) {
@@ -116,7 +117,7 @@ record MessageEvents(String forward, boolean isLegacy) {
     }
 
     private void write(JsonWriter out, Item item) throws IOException {
-        EventData data = isLegacy ? EventData.legacy(item.message()) : EventData.of(item.message());
+        EventData data = EventData.of(item.message());
         out.beginObject();
         for (Map.Entry<String, Object> each : attributes(item, data.type()).entrySet()) {
             out.name(each.getKey());
@@ -147,7 +148,7 @@ record MessageEvents(String forward, boolean isLegacy) {
         all.put("mqttretain", message.retain());
         PublishProperties properties = message.properties();
         String declared = properties.contentType();
-        if (!isLegacy && declared != null && !declared.isEmpty() && !declared.equals(dataType)) {
+        if (declared != null && !declared.isEmpty() && !declared.equals(dataType)) {
             all.put("mqttcontenttype", plain(declared));
         }
         if (properties.responseTopic() != null) {

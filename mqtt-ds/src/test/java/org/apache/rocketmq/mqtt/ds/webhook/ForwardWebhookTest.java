@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.webhook;
 
+import java.util.function.ToIntFunction;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -53,6 +54,9 @@ final class ForwardWebhookTest {
     private HttpServer receiver;
     private volatile int statusIfUnread = 500;
     private volatile Predicate<String> readsType = type -> true;
+    /** Null: arrays go to the SDK, which cannot read them. */
+    private volatile @Nullable ToIntFunction<String> statusOfArray;
+
     private volatile String answer = "";
     private long position;
 
@@ -80,6 +84,10 @@ final class ForwardWebhookTest {
 
     private int read(HttpExchange exchange) throws IOException {
         byte[] body = exchange.getRequestBody().readAllBytes();
+        ToIntFunction<String> ofArray = statusOfArray;
+        if (ofArray != null && body.length > 0) {
+            return ofArray.applyAsInt(new String(body, UTF_8));
+        }
         if (!readsType.test(String.valueOf(exchange.getRequestHeaders().getFirst("Content-Type")))) {
             return statusIfUnread;
         }
@@ -102,7 +110,7 @@ final class ForwardWebhookTest {
     private ForwardWebhook forward(Mode mode) {
         URI url = URI.create("http://127.0.0.1:" + receiver.getAddress().getPort() + "/");
         Forward forward = new Forward(
-                "f", url, List.of(), mode.hasBatches() ? 500 : 1, "a secret of the test", TOKEN, 0, mode, 1);
+                "f", url, List.of(), mode == Mode.BATCHED ? 500 : 1, "a secret of the test", TOKEN, 0, mode, 1);
         ForwardWebhook made = new ForwardWebhook(forward, new CountingMeters(), Host.system());
         forwards.add(made);
         return made;
@@ -243,17 +251,54 @@ final class ForwardWebhookTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {400, 415, 500})
-    void aLegacyForwardFindsOutThatItsReceiverReadsNoBatches(int status) {
-        ForwardWebhook forward = forward(Mode.LEGACY);
+    @ValueSource(ints = {400, 413, 415, 422, 500})
+    void aReceiverThatReadsNoArraysRefusesNoMessage(int status) {
+        ForwardWebhook forward = forward(Mode.BATCHED);
         statusIfUnread = status;
 
-        IntStream.range(0, 10).forEach(attempt -> send(forward, item()));
+        for (int attempt = 0; attempt < 10; attempt++) {
+            Answer failure = send(forward, item());
+            assertThat(failure.kind()).isEqualTo(Answer.Kind.FAILED);
+            assertThat(failure.reason()).contains("status " + status, "array", "mode structured or binary");
+        }
+        assertThat(events).isEmpty();
+    }
 
-        assertThat(events).hasSize(status == 500 ? 7 : 10);
-        assertThat(send(forward, item(), item()).kind())
-                .as("the session divides it")
-                .isEqualTo(Answer.Kind.REFUSED);
+    @Test
+    void aReceiverThatAcceptsAnEmptyArrayHasRefusedTheMessage() {
+        statusOfArray = body -> body.equals("[]") ? 200 : 422;
+
+        assertThat(send(forward(Mode.BATCHED), item()))
+                .isEqualTo(Answer.refused("the receiver answered with status 422"));
+    }
+
+    @Test
+    void aReceiverThatStopsReadingArraysRefusesNoMessage() {
+        ForwardWebhook forward = forward(Mode.BATCHED);
+        statusOfArray = body -> 200;
+        assertThat(send(forward, item())).isEqualTo(Answer.ACCEPTED);
+
+        statusOfArray = body -> 400;
+
+        assertThat(send(forward, item()).reason()).contains("refuses arrays");
+    }
+
+    @Test
+    void aReceiverThatWantsEventsInEachArrayRefusesMessagesOnceItHasAcceptedOne() {
+        ForwardWebhook forward = forward(Mode.BATCHED);
+        Item bad = item(Sample.of("bad", null, TEXT));
+        statusOfArray = body -> body.equals("[]") || body.contains("bad") ? 400 : 200;
+
+        assertThat(List.of(bad, item(), bad, bad))
+                .map(each -> send(forward, each).kind())
+                .containsExactly(Answer.Kind.FAILED, Answer.Kind.ACCEPTED, Answer.Kind.REFUSED, Answer.Kind.REFUSED);
+    }
+
+    @Test
+    void anOutageAfterARefusalTellsNothingAboutArrays() {
+        statusOfArray = body -> body.equals("[]") ? 503 : 400;
+
+        assertThat(send(forward(Mode.BATCHED), item())).isEqualTo(Answer.unavailable("status 503"));
     }
 
     @Test

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.webhook;
 
+import com.google.gson.JsonPrimitive;
+import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
@@ -20,12 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The mode {@code legacy} writes what release 9dc8cae3 wrote. */
 final class MessageEventsTest {
     private static JsonObject eventOf(Payload payload, @Nullable String contentType) {
         Message message = new Message(new TopicName("a/b"), payload, Qos.AT_LEAST_ONCE, false, new ClientId("c"))
                 .with(new PublishProperties(false, 0, contentType, null, null, List.of()));
-        byte[] body = new MessageEvents("f", true)
+        byte[] body = new MessageEvents("f")
                 .batch(List.of(new ForwardTarget.Item(message, "b", 7, 1_000)))
                 .body();
         JsonArray batch =
@@ -41,7 +42,7 @@ final class MessageEventsTest {
                         new PublishProperties.UserProperty("unit", "K"),
                         new PublishProperties.UserProperty("mqttAmqpProperties", "AAA="))));
 
-        assertThat(new MessageEvents("f", true)
+        assertThat(new MessageEvents("f")
                         .batch(List.of(new ForwardTarget.Item(message, "b", 7, 1_000)))
                         .body())
                 .asString(StandardCharsets.UTF_8)
@@ -60,11 +61,21 @@ final class MessageEventsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", " ", "on", "null", "{t:1}", "1}, {\"id\":\"forged\"", "1 2", "\"a\nb\"", "\uFEFF{}", "01"})
-    void otherTextStaysText(String text) {
-        JsonObject event = eventOf(Payload.ofUtf8(text), "application/json");
+    void invalidJsonNeverBecomesPartOfTheEvent(String text) {
+        Payload payload = Payload.ofUtf8(text);
+        JsonObject event = eventOf(payload, "application/json");
 
-        assertThat(event.get("datacontenttype").getAsString()).isEqualTo("text/plain");
-        assertThat(event.get("data").getAsString()).isEqualTo(text);
+        assertThat(event.has("data")).isFalse();
+        assertThat(Base64.getDecoder().decode(event.get("data_base64").getAsString())).isEqualTo(payload.bytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "on", "21.5", "true", "{t:1}", "{}, {\"id\":\"forged\"}"})
+    void otherTextWithoutATypeStaysText(String text) {
+        JsonObject event = eventOf(Payload.ofUtf8(text), null);
+
+        assertThat(event.get("datacontenttype").getAsString()).isEqualTo("text/plain; charset=utf-8");
+        assertThat(event.get("data")).isEqualTo(new JsonPrimitive(text));
     }
 
     @Test

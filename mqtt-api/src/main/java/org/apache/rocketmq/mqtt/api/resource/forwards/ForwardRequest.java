@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource.forwards;
 
+import org.apache.rocketmq.mqtt.common.internal.state.Forward.Mode;
 import java.net.URI;
 import java.util.List;
 import java.util.Objects;
@@ -21,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A forward, as users write it.
  *
- * @param mode null selects the format of release 9dc8cae3, which had no modes
- * @param batchSize null: 500 in a mode with batches
- * @param maxRequests null: 1 in a mode with batches, otherwise 100
+ * @param mode null: as before, or binary for a new forward
+ * @param batchSize null: as before if the mode is null too; otherwise 500 in the mode batched
+ * @param maxRequests null: as before if the mode is null too; otherwise 1 in the mode batched, and 100 in the others
  * @param secret null: as before, unless the URL changes; empty: none
  * @param token the same
  * @param bridge only with an MQTT URL; null: its defaults
@@ -44,6 +45,13 @@ record ForwardRequest(
     private static final int MAX_FILTERS = 20;
     private static final int MAX_TEXT = 4_096;
 
+    /** The mode, and the settings whose defaults depend on it. */
+    private record Format(Mode mode, int batchSize, int maxRequests) {
+        static Format defaultsOf(Mode mode) {
+            return mode == Mode.BATCHED ? new Format(mode, DEFAULT_BATCH, 1) : new Format(mode, 1, DEFAULT_REQUESTS);
+        }
+    }
+
     /**
      * @param before null if the forward is new
      * @return makes the forward with a version
@@ -59,16 +67,7 @@ record ForwardRequest(
         }
         URI receiver = receiver();
         List<TopicFilter> topics = topics(checks);
-        Forward.Mode format = format();
-        int batch = Objects.requireNonNullElse(batchSize, format.hasBatches() ? DEFAULT_BATCH : 1);
-        if (batch < 1 || batch > (format.hasBatches() ? MAX_BATCH : 1)) {
-            throw ApiException.invalid(
-                    "batchSize", batch, format.hasBatches() ? "1.." + MAX_BATCH : "1, or the mode batched");
-        }
-        int requests = Objects.requireNonNullElse(maxRequests, format.hasBatches() ? 1 : DEFAULT_REQUESTS);
-        if (requests < 1 || requests > MAX_REQUESTS) {
-            throw ApiException.invalid("maxRequests", requests, "1.." + MAX_REQUESTS);
-        }
+        Format format = format(before);
         Forward same = before != null && before.url().equals(receiver) ? before : null;
         String signing = secret != null ? secret : same == null ? "" : same.secret();
         String bearer = token != null ? token : same == null ? "" : same.token();
@@ -78,7 +77,7 @@ record ForwardRequest(
         if (bearer.length() > MAX_TEXT || !WebhookSecrets.isToken(bearer)) {
             throw ApiException.invalid("token", "not valid", WebhookSecrets.TOKEN);
         }
-        return version -> new Forward(name, receiver, topics, batch, signing, bearer, version, format, requests);
+        return version -> new Forward(name, receiver, topics, format.batchSize, signing, bearer, version, format.mode, format.maxRequests);
     }
 
     private LongFunction<Forward> bridge(
@@ -93,12 +92,30 @@ record ForwardRequest(
         return version -> Forward.ofBridge(name, server, outbound, version, settings);
     }
 
-    private Forward.Mode format() {
-        return mode == null
-                ? Forward.Mode.LEGACY
-                : Request.constant(Forward.Mode.values(), mode)
-                        .orElseThrow(
-                                () -> ApiException.invalidText("mode", mode, "binary, structured, batched or legacy"));
+    private Format format(@Nullable Forward before) {
+        Format defaults = defaults(before);
+        boolean isBatched = defaults.mode == Mode.BATCHED;
+        int batch = Objects.requireNonNullElse(batchSize, defaults.batchSize);
+        if (batch < 1 || batch > (isBatched ? MAX_BATCH : 1)) {
+            throw ApiException.invalid("batchSize", batch, isBatched ? "1.." + MAX_BATCH : "1, or the mode batched");
+        }
+        int requests = Objects.requireNonNullElse(maxRequests, defaults.maxRequests);
+        if (requests < 1 || requests > MAX_REQUESTS) {
+            throw ApiException.invalid("maxRequests", requests, "1.." + MAX_REQUESTS);
+        }
+        return new Format(defaults.mode, batch, requests);
+    }
+
+    /** A stored mode stays together with its limits: more requests at a time would change the order of the messages. */
+    private Format defaults(@Nullable Forward before) {
+        if (mode != null) {
+            return Format.defaultsOf(Request.constant(Mode.values(), mode)
+                    .orElseThrow(() -> ApiException.invalidText(
+                            "mode", mode, "binary for most receivers, structured for one JSON event, or batched for arrays")));
+        }
+        return before == null || before.bridge() != null
+                ? Format.defaultsOf(Mode.BINARY)
+                : new Format(before.mode(), before.batchSize(), before.maxRequests());
     }
 
     /** An error does not repeat the URL, which may contain a secret. */

@@ -23,7 +23,6 @@ import org.apache.rocketmq.mqtt.api.resource.clients.ClientResource;
 import org.apache.rocketmq.mqtt.common.http.Urls;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
-import org.apache.rocketmq.mqtt.common.internal.compat.ClusterFormats;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.forward.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
@@ -55,17 +54,13 @@ public final class ForwardResource {
 
     record Part(String gateway, List<Status> running) {}
 
-    /**
-     * A {@link Forwarding.Status} with its count.
-     *
-     * @param behindBound null if {@code behind} is the estimate of an earlier release
-     */
+    /** A {@link Forwarding.Status} with its count. */
     record Status(
             String name,
             long version,
             long forwarded,
             long behind,
-            @Nullable String behindBound,
+            String behindBound,
             long oldestAtMillis,
             @Nullable String problem,
             Bridge.@Nullable State bridge) {
@@ -261,9 +256,6 @@ public final class ForwardResource {
             throw ApiException.invalidText("name", name, "1 to 64 letters, digits, _ and -, first a letter or digit");
         }
         ForwardRequest wanted = request.body(ForwardRequest.class);
-        if (!new ClusterFormats(nodes).hasFormat3()) {
-            throw ApiException.conflict("forwards are " + ClusterFormats.NOT_YET);
-        }
         if (!tenants.isActive(tenant)) {
             throw ApiException.conflict("tenant: " + tenant + " (expected: an active one)");
         }
@@ -277,20 +269,13 @@ public final class ForwardResource {
                     }
                     LongFunction<Forward> given = wanted.forward(name, before, checks, host);
                     LongFunction<Forward> versioned = version -> qualified(given.apply(version), tenant);
-                    if (versioned.apply(0).needsFleets() && !new ClusterFormats(nodes).hasFormat4()) {
-                        throw ApiException.conflict("bridges, mode and maxRequests are " + ClusterFormats.NOT_YET);
-                    }
                     checkBridge(versioned.apply(0), all);
                     return stored.put(versioned);
                 })
                 .thenCompose(forward -> awaitRunning(forward, 1).thenCompose(running -> describe(forward, request)));
     }
 
-    private void checkBridge(Forward saved, List<Forward> all) {
-        Bridge bridge = saved.bridge();
-        if (bridge != null && bridge.needsFormat5() && !new ClusterFormats(nodes).hasFormat5()) {
-            throw ApiException.conflict("relay and queueQos0=false are " + ClusterFormats.NOT_YET);
-        }
+    private static void checkBridge(Forward saved, List<Forward> all) {
         for (Forward other : all) {
             if (!other.name().equals(saved.name()) && (returns(saved, other) || returns(other, saved))) {
                 throw ApiException.conflict(

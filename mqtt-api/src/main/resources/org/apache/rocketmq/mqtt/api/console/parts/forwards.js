@@ -27,7 +27,7 @@ export function forwardState({ gateway, problem, oldestAt, deadLetters, bridge }
 export function forwardForm(former, taken = []) {
   const checkName = ({ target }) => target.setCustomValidity(taken.includes(target.value) ? t('forward.taken') : '');
   const mode = former?.mode ?? 'binary';
-  const modes = ['binary', 'structured', 'batched', 'legacy'];
+  const modes = ['binary', 'structured', 'batched'];
   const secret = (name, isSet) => html`<div class="filters">
     <label>${t(`forward.${name}`)} <input name=${name} type="password" autocomplete="new-password" placeholder=${isSet ? t('forward.unchanged') : ''} /></label>
     ${isSet ? html`<label class="check"><input type="checkbox" name="no-${name}" /> ${t('forward.without')}</label>` : nothing}
@@ -50,7 +50,7 @@ export function forwardForm(former, taken = []) {
   </details>`;
 }
 
-const hasBatches = (mode) => mode === 'batched' || mode === 'legacy';
+const hasBatches = (mode) => mode === 'batched';
 
 /** Fills in the defaults of a mode. */
 function useMode({ target: { form, value } }) {

@@ -135,11 +135,6 @@ public record Bridge(
                 inbound, former, localPrefix, remotePrefix, qos, retain, other, credentials, queuesQos0, relays);
     }
 
-    /** Whether only gateways with format 5 can read it. */
-    public boolean needsFormat5() {
-        return !queuesQos0 || relays;
-    }
-
     /** Returns the first outbound filter that overlaps an inbound filter, or null. */
     public @Nullable TopicFilter commonFilter(List<TopicFilter> outbound) {
         List<TopicFilter> fetched = inbound.stream()

@@ -37,17 +37,11 @@ public record Forward(
 
     private static final int BRIDGE_BATCH = 500;
 
-    /** How messages become HTTP requests. The metadata stores the order of the constants. */
+    /** How messages become HTTP requests: the content modes of CloudEvents. */
     public enum Mode {
-        /** The format of release 9dc8cae3: batches unless their size is 1, and all valid JSON is sent as JSON. */
-        LEGACY,
         BINARY,
         STRUCTURED,
         BATCHED;
-
-        public boolean hasBatches() {
-            return this == LEGACY || this == BATCHED;
-        }
 
         /** As users write it. */
         public String text() {
@@ -73,7 +67,7 @@ public record Forward(
         this(name, url, filters, batchSize, secret, token, version, mode, maxRequests, null);
     }
 
-    /** Only gateways of release 2.0.0 send the messages of a bridge in batches. */
+    /** A bridge uses none of the settings for HTTP. They are stored and shown all the same. */
     public static Forward ofBridge(String name, URI url, List<TopicFilter> outbound, long version, Bridge bridge) {
         return new Forward(name, url, outbound, BRIDGE_BATCH, "", "", version, Mode.BATCHED, 1, bridge);
     }
@@ -99,11 +93,6 @@ public record Forward(
 
     private Forward renamed(String otherName, List<TopicFilter> otherFilters) {
         return new Forward(otherName, url, otherFilters, batchSize, secret, token, version, mode, maxRequests, bridge);
-    }
-
-    /** Whether only gateways with {@code Feature.FLEETS} can read it. */
-    public boolean needsFleets() {
-        return mode != Mode.LEGACY || maxRequests > 1 || bridge != null;
     }
 
     /** The id of the stored session with the position of a forward, and of its dead letters. */

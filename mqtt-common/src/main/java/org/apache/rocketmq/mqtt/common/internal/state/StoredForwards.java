@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.state;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 import java.net.URI;
 import java.util.Base64;
 import java.util.Comparator;
@@ -23,22 +25,66 @@ public record StoredForwards(Bookmarks bookmarks) {
     /** Lets one change at a time replace what it has read. */
     private static final String VERSION = "forwards/version";
 
-    private static final Codec<Forward> FORMAT = Codec.versions(
+    private static final Codec<StoredMode> MODE = Codec.numbered("mode", List.of(StoredMode.values()));
+
+    private static final Codec<Row> FORMAT = Codec.versions(
             "forward",
             List.of(
-                    format(Codec.absent(Forward.Mode.LEGACY), Codec.absent(1), Codec.absent(null)),
-                    format(
-                            Codec.numbered("mode", List.of(Forward.Mode.values())),
-                            Codec.SMALL,
-                            Bridge.FORMAT_4.optional()),
-                    format(
-                            Codec.numbered("mode", List.of(Forward.Mode.values())),
-                            Codec.SMALL,
-                            Bridge.FORMAT_5.optional())));
+                    format(Codec.absent(StoredMode.LEGACY), Codec.absent(1), Codec.absent(null)),
+                    format(MODE, Codec.SMALL, Bridge.FORMAT_4.optional()),
+                    format(MODE, Codec.SMALL, Bridge.FORMAT_5.optional())));
 
-    private static Codec<Forward> format(Codec<Forward.Mode> mode, Codec<Integer> maxRequests, Codec<Bridge> bridge) {
+    /** The metadata stores the order of the constants. */
+    private enum StoredMode {
+        /** Only in stored data, up to release 2.2.0: batches, unless their size is 1. */
+        LEGACY,
+        BINARY,
+        STRUCTURED,
+        BATCHED;
+
+        static StoredMode of(Forward.Mode mode) {
+            return switch (mode) {
+                case BINARY -> BINARY;
+                case STRUCTURED -> STRUCTURED;
+                case BATCHED -> BATCHED;
+            };
+        }
+
+        Forward.Mode read(int batchSize) {
+            return switch (this) {
+                case LEGACY -> batchSize == 1 ? Forward.Mode.STRUCTURED : Forward.Mode.BATCHED;
+                case BINARY -> Forward.Mode.BINARY;
+                case STRUCTURED -> Forward.Mode.STRUCTURED;
+                case BATCHED -> Forward.Mode.BATCHED;
+            };
+        }
+    }
+
+    /** A {@link Forward} as it is stored. */
+    private record Row(
+            String name,
+            URI url,
+            List<TopicFilter> filters,
+            int batchSize,
+            String secret,
+            String token,
+            long version,
+            StoredMode mode,
+            int maxRequests,
+            @Nullable Bridge bridge) {
+
+        static Row of(Forward forward) {
+            return new Row(forward.name(), forward.url(), forward.filters(), forward.batchSize(), forward.secret(), forward.token(), forward.version(), StoredMode.of(forward.mode()), forward.maxRequests(), forward.bridge());
+        }
+
+        Forward forward() {
+            return new Forward(name, url, filters, batchSize, secret, token, version, mode.read(batchSize), maxRequests, bridge);
+        }
+    }
+
+    private static Codec<Row> format(Codec<StoredMode> mode, Codec<Integer> maxRequests, Codec<Bridge> bridge) {
         return Codec.record(
-                Forward.class,
+                Row.class,
                 Codec.TEXT,
                 Codec.TEXT.as(URI::create, URI::toString),
                 Codec.TEXT.as(TopicFilter::new, TopicFilter::value).list(),
@@ -59,10 +105,21 @@ public record StoredForwards(Bookmarks bookmarks) {
 
     /** Those of all tenants, by name. */
     public CompletionStage<List<Forward>> load() {
+        return loadIf(row -> true);
+    }
+
+    /** The forwards that are still stored with the mode {@code legacy}, each with the mode that it is read as. */
+    public CompletionStage<List<Forward>> loadLegacy() {
+        return loadIf(row -> row.mode == StoredMode.LEGACY);
+    }
+
+    private CompletionStage<List<Forward>> loadIf(Predicate<Row> isWanted) {
         return bookmarks
                 .load(PREFIX)
                 .thenApply(stored -> stored.keySet().stream()
                         .map(name -> FORMAT.decode(Base64.getDecoder().decode(name.substring(name.indexOf(' ') + 1))))
+                        .filter(isWanted)
+                        .map(Row::forward)
                         .sorted(Comparator.comparing(Forward::name))
                         .toList());
     }
@@ -76,7 +133,7 @@ public record StoredForwards(Bookmarks bookmarks) {
         return bookmarks.load(VERSION).thenCompose(found -> {
             long before = found.getOrDefault(VERSION, -1L);
             Forward forward = versioned.apply(before + 1);
-            String name = prefixOf(forward.name()) + Base64.getEncoder().encodeToString(FORMAT.encode(forward));
+            String name = prefixOf(forward.name()) + Base64.getEncoder().encodeToString(FORMAT.encode(Row.of(forward)));
             return replace(forward.name(), before, Map.of(name, forward.version()))
                     .thenApply(done -> forward);
         });

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.state;
 
+import org.apache.rocketmq.mqtt.common.internal.state.Forward.Mode;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URI;
@@ -10,16 +13,10 @@ import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
-import org.junit.jupiter.api.Test;
 
 final class StoredForwardsTest {
-    /** The name of a bookmark, as release 9dc8cae3 wrote it. */
-    private static final String FORMER = "forward/f AQFmCWh0dHA6Ly9hLwEDYS8j9AMGc2VjcmV0BXRva2VuAA==";
-
     private static final URI URL = URI.create("http://a/");
     private static final List<TopicFilter> FILTERS = List.of(new TopicFilter("a/#"));
-    private static final Forward LEGACY =
-            new Forward("f", URL, FILTERS, 500, "secret", "token", 0, Forward.Mode.LEGACY, 1);
 
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
     private final StoredForwards stored = new StoredForwards(metadata);
@@ -28,26 +25,40 @@ final class StoredForwardsTest {
         return stage.toCompletableFuture().join();
     }
 
-    @Test
-    void readsAForwardOf9dc8cae3InTheLegacyMode() {
-        result(metadata.saveIf(Map.of(), Map.of(FORMER, 0L)));
-
-        assertThat(result(stored.load())).containsExactly(LEGACY);
+    private static Forward forward(int batchSize, Mode mode, int maxRequests) {
+        return new Forward("f", URL, FILTERS, batchSize, "secret", "token", 0, mode, maxRequests);
     }
 
-    @Test
-    void writesALegacyForwardAs9dc8cae3Did() {
-        result(stored.put(version -> LEGACY));
+    /** The names of bookmarks with the mode legacy, in both versions of the format. */
+    @ParameterizedTest
+    @CsvSource({
+        "AQFmCWh0dHA6Ly9hLwEDYS8j9AMGc2VjcmV0BXRva2VuAA==, 500, BATCHED, 1",
+        "AQFmCWh0dHA6Ly9hLwEDYS8jAQZzZWNyZXQFdG9rZW4A, 1, STRUCTURED, 1",
+        "AgFmCWh0dHA6Ly9hLwEDYS8j9AMGc2VjcmV0BXRva2VuAAAIAA==, 500, BATCHED, 8"
+    })
+    void aLegacyForwardGetsItsModeFromItsBatchSize(String row, int batchSize, Mode mode, int maxRequests) {
+        result(metadata.saveIf(Map.of(), Map.of("forward/f " + row, 0L)));
+        Forward expected = forward(batchSize, mode, maxRequests);
 
-        assertThat(result(metadata.load("forward/"))).containsOnlyKeys(FORMER);
+        assertThat(result(stored.load())).containsExactly(expected);
+        assertThat(result(stored.loadLegacy())).containsExactly(expected);
+
+        result(stored.put(version -> expected));
+        assertThat(result(stored.load())).containsExactly(expected);
+        assertThat(result(stored.loadLegacy())).isEmpty();
     }
 
-    @Test
-    void keepsModeAndRequests() {
-        Forward saved = result(
-                stored.put(version -> new Forward("f", URL, FILTERS, 1, "", "", version, Forward.Mode.BINARY, 100)));
+    /** The number 0 belongs to the mode legacy. */
+    @ParameterizedTest
+    @CsvSource({
+        "AgFmCWh0dHA6Ly9hLwEDYS8jAQZzZWNyZXQFdG9rZW4AAWQA, BINARY",
+        "AgFmCWh0dHA6Ly9hLwEDYS8jAQZzZWNyZXQFdG9rZW4AAmQA, STRUCTURED",
+        "AgFmCWh0dHA6Ly9hLwEDYS8jAQZzZWNyZXQFdG9rZW4AA2QA, BATCHED"
+    })
+    void theStoredNumbersOfTheModesBeginWith1(String row, Mode mode) {
+        Forward saved = result(stored.put(version -> forward(1, mode, 100)));
 
+        assertThat(result(metadata.load("forward/"))).containsOnlyKeys("forward/f " + row);
         assertThat(result(stored.load())).containsExactly(saved);
-        assertThat(saved.needsFleets()).isTrue();
     }
 }
