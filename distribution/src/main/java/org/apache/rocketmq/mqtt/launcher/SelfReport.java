@@ -41,6 +41,7 @@ record SelfReport(
         // An operator's drain is the reason then, and must not hide the fault.
         Stream<GatewayReport.Warning> ofHost = stage.hostProblem().filter(text -> !text.equals(now.reason())).stream()
                 .map(text -> new GatewayReport.Warning("host", text));
+        String compatibleWith = system.settings().metadata().compatibleWith();
         return new GatewayReport(
                 name,
                 null,
@@ -69,6 +70,7 @@ record SelfReport(
                         .toList(),
                 meters.totals(),
                 new GatewayReport.Connects(
-                        meters.sum("mqtt_connects_waiting"), meters.sum("mqtt_connects", "result", "accepted")));
+                        meters.sum("mqtt_connects_waiting"), meters.sum("mqtt_connects", "result", "accepted")),
+                compatibleWith.equals("none") ? null : compatibleWith);
     }
 }

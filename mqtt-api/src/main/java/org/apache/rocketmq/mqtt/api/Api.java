@@ -19,7 +19,6 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.signin.People;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The REST API of a gateway. Owns the threads {@code mqtt-api}. The caller
@@ -42,13 +41,8 @@ public final class Api implements AutoCloseable {
     private final List<Route> routes;
     private final HttpPipeline pipeline;
 
-    /** An API that accepts only tokens. */
-    public Api(ApiPorts ports, Access access) {
-        this(ports, access, null, Host.system());
-    }
-
     /** To be created before this gateway connects to others, which may send questions at once. */
-    public Api(ApiPorts ports, Access access, @Nullable People people, Host host) {
+    public Api(ApiPorts ports, Access access, People people, Host host) {
         this.host = host;
 
         threads = host.newPool("mqtt-api", THREADS, MAX_WAITING);
@@ -63,7 +57,7 @@ public final class Api implements AutoCloseable {
         pipeline = new HttpPipeline(new ApiRoutes(new Dispatcher(
                 routes,
                 access.tokens(),
-                people == null ? null : people.operators(),
+                people.operators(),
                 ports.devices().ports().tenants(),
                 access.audit(),
                 threads)));

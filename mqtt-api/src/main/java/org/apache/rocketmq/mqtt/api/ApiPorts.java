@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.api;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -16,7 +15,6 @@ import org.apache.rocketmq.mqtt.api.history.Traces;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.api.report.SystemSource;
 import org.apache.rocketmq.mqtt.common.internal.forward.Forwarding;
-import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
@@ -26,9 +24,7 @@ import org.apache.rocketmq.mqtt.common.internal.state.StoredForwards;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
-import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
-import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
@@ -67,46 +63,6 @@ public record ApiPorts(
         Insight insight,
         Devices devices) {
 
-    /** @deprecated use the constructor with all ports */
-    @Deprecated
-    public ApiPorts(
-            Nodes nodes,
-            Peers peers,
-            ClientDirectory directory,
-            Supplier<ConnectedClients> clients,
-            LightQueues queues,
-            StoredQueues storedQueues,
-            Supplier<GatewayReport> report,
-            Consumer<Boolean> draining,
-            Predicate<String> forgetBroker,
-            Supplier<CompletionStage<Totals>> totals,
-            Messages messages,
-            History history,
-            Traces traces) {
-        this(
-                nodes,
-                peers,
-                directory,
-                clients,
-                queues,
-                storedQueues,
-                report,
-                draining,
-                forgetBroker,
-                totals,
-                messages,
-                history,
-                traces,
-                new Insight(
-                        () -> MissingPorts.of(LocalSubscriptions.class),
-                        new Refusals(ClientEvents.UNUSED, Host.system()::millis),
-                        new TopicActivity(Host.system()::millis),
-                        MissingPorts.of(SystemSource.class),
-                        MissingPorts.of(AccessSource.class),
-                        Path.of("charts")),
-                Devices.missing());
-    }
-
     /**
      * What the API needs for delayed messages, receipts, replays, forwards, AMQP queues and subscriptions of clients.
      *
@@ -125,20 +81,7 @@ public record ApiPorts(
             Supplier<Forwarding> forwarding,
             Supplier<ServerSubscriptions> subscriptions,
             Supplier<NamedQueues> namedQueues,
-            Predicate<Message> takeRates) {
-        public static Devices missing() {
-            return new Devices(
-                    DevicePorts.NONE,
-                    MissingPorts.emptyTimetable(),
-                    MissingPorts.of(Timetable.class),
-                    id -> CompletableFuture.completedStage(List.of()),
-                    new StoredForwards(MissingPorts.of(Bookmarks.class)),
-                    () -> MissingPorts.of(Forwarding.class),
-                    () -> MissingPorts.of(ServerSubscriptions.class),
-                    () -> MissingPorts.of(NamedQueues.class),
-                    message -> true);
-        }
-    }
+            Predicate<Message> takeRates) {}
 
     /**
      * What the API needs for its view of the whole system.
@@ -170,29 +113,5 @@ public record ApiPorts(
             String directTopic,
             MessageSearch search,
             Function<String, @Nullable String> topicLimits,
-            boolean checksReading) {
-
-        /** @deprecated use the constructor with all ports */
-        @Deprecated
-        public Messages(
-                MessageStore store,
-                RetainedStore retained,
-                MessageArchive archive,
-                Redelivery redelivery,
-                RouteTable routes,
-                Authorizer authorizer,
-                String directTopic) {
-            this(
-                    store,
-                    retained,
-                    archive,
-                    redelivery,
-                    routes,
-                    authorizer,
-                    directTopic,
-                    MissingPorts.of(MessageSearch.class),
-                    topic -> null,
-                    false);
-        }
-    }
+            boolean checksReading) {}
 }

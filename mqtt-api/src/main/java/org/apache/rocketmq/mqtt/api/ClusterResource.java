@@ -221,7 +221,7 @@ final class ClusterResource {
         if (failure(gateway.name()).isPresent()) {
             return new Trouble("warning", "failed", reason, gateway.name());
         }
-        boolean isIntended = gateway.state().equals(GatewayReport.DRAINING) || reason.equals(GatewayCalls.WITHOUT_API);
+        boolean isIntended = gateway.state().equals(GatewayReport.DRAINING);
         return new Trouble(isIntended ? "warning" : "error", gateway.state(), reason, gateway.name());
     }
 

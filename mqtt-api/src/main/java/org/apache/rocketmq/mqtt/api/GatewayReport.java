@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a gateway, as it describes itself.
+ * The state of a gateway, as it describes itself. Of an unreached one, only name, host, state and reason are known.
  *
  * @param host where it runs, as other gateways know it; null if there are none
  * @param state ready, notReady, draining; or unreached, which other gateways say of it
@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param addresses where clients connect
  * @param outage why clients cannot publish now; null if they can
  * @param problems what an operator should correct
- * @param brokerProblems those of the problems that have a known cause; null from gateways of older releases
- * @param metadataProblems those of the problems that concern the metadata; null from gateways of older releases
- * @param warnings about other things; null from gateways of older releases
+ * @param brokerProblems those of the problems that have a known cause
+ * @param metadataProblems those of the problems that concern the metadata
+ * @param warnings about other things
  * @param counters totals since the start, by the name of the metric
- * @param connects null from gateways of older releases
+ * @param compatibleWith the value of that key, which holds an upgrade open; null for {@code none}
  */
 public record GatewayReport(
         String name,
@@ -36,7 +36,8 @@ public record GatewayReport(
         @Nullable List<String> metadataProblems,
         @Nullable List<Warning> warnings,
         @Nullable Map<String, Double> counters,
-        @Nullable Connects connects) {
+        @Nullable Connects connects,
+        @Nullable String compatibleWith) {
 
     /**
      * @param waiting connections that wait for their turn
@@ -55,72 +56,8 @@ public record GatewayReport(
     public static final String DRAINING = "draining";
     private static final String UNREACHED = "unreached";
 
-    /** A report without {@link Connects}. */
-    public GatewayReport(
-            String name,
-            @Nullable String host,
-            String state,
-            @Nullable String reason,
-            @Nullable String version,
-            @Nullable Instant startedAt,
-            @Nullable List<String> addresses,
-            @Nullable Long connections,
-            @Nullable String outage,
-            @Nullable List<String> problems,
-            @Nullable List<BrokerProblem> brokerProblems,
-            @Nullable List<String> metadataProblems,
-            @Nullable List<Warning> warnings,
-            @Nullable Map<String, Double> counters) {
-        this(
-                name,
-                host,
-                state,
-                reason,
-                version,
-                startedAt,
-                addresses,
-                connections,
-                outage,
-                problems,
-                brokerProblems,
-                metadataProblems,
-                warnings,
-                counters,
-                null);
-    }
-
-    /** A report without the causes of its problems. */
-    public GatewayReport(
-            String name,
-            @Nullable String host,
-            String state,
-            @Nullable String reason,
-            @Nullable String version,
-            @Nullable Instant startedAt,
-            @Nullable List<String> addresses,
-            @Nullable Long connections,
-            @Nullable String outage,
-            @Nullable List<String> problems,
-            @Nullable Map<String, Double> counters) {
-        this(
-                name,
-                host,
-                state,
-                reason,
-                version,
-                startedAt,
-                addresses,
-                connections,
-                outage,
-                problems,
-                null,
-                null,
-                null,
-                counters);
-    }
-
     public static GatewayReport unreached(String name, String reason) {
-        return new GatewayReport(name, null, UNREACHED, reason, null, null, null, null, null, null, null);
+        return new GatewayReport(name, null, UNREACHED, reason, null, null, null, null, null, null, null, null, null, null, null, null);
     }
 
     /** @param peerAddress host and port for other gateways; empty if there are none */
@@ -142,6 +79,7 @@ public record GatewayReport(
                 metadataProblems,
                 warnings,
                 counters,
-                connects);
+                connects,
+                compatibleWith);
     }
 }

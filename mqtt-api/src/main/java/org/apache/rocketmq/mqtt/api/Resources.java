@@ -9,10 +9,8 @@ import org.apache.rocketmq.mqtt.api.chart.ChartRecorder;
 import org.apache.rocketmq.mqtt.api.cluster.AccessBarrier;
 import org.apache.rocketmq.mqtt.api.cluster.FrontWatch;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
-import org.apache.rocketmq.mqtt.api.compat.UpgradeFiles;
 import org.apache.rocketmq.mqtt.api.diagnosis.Diagnosis;
 import org.apache.rocketmq.mqtt.api.diagnosis.EvidenceFinder;
-import org.apache.rocketmq.mqtt.api.diagnosis.FormerStarts;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.api.resource.Contract;
@@ -81,7 +79,6 @@ import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
-import org.jspecify.annotations.Nullable;
 
 /** Creates all resources, some of which share their questions to other gateways. */
 final class Resources {
@@ -122,7 +119,7 @@ final class Resources {
 
     /** To be called once. */
     List<Route> routes(
-            Access access, @Nullable People people, ChartRecorder charts, FileDifferences files, FrontWatch fronts) {
+            Access access, People people, ChartRecorder charts, FileDifferences files, FrontWatch fronts) {
         addCluster(charts, files, fronts);
         addClients();
         addMessages(ports.messages());
@@ -203,8 +200,6 @@ final class Resources {
         routes.addAll(new FlowResource(insight.topics(), calls).routes());
         routes.addAll(stored.routes());
         routes.addAll(new MessageList(new BoundedSearch(messages.search()), clients, topics, ports.queues()).routes());
-        new FormerStarts(ports.history()).serve(calls);
-
         routes.addAll(new DeliveryResource(
                         stored,
                         clients,
@@ -240,12 +235,11 @@ final class Resources {
         AccessSource source = ports.insight().access();
         AccessStore store = access.tokens().feed().store();
         AccessBarrier barrier = new AccessBarrier(access.tokens().feed(), calls);
-        UpgradeFiles files = new UpgradeFiles(source, access.tokens(), calls);
         routes.addAll(new BanResource(access.bans(), ports.directory(), ports.clients(), calls).routes());
-        routes.addAll(new AccessResource(access.tokens(), barrier, files, calls).routes());
+        routes.addAll(new AccessResource(access.tokens(), barrier, calls).routes());
         Tenants tenants = ports.devices().ports().tenants();
         routes.addAll(new AuditResource(access.audit(), tenants, calls).routes());
-        routes.addAll(new UserResource(source, store, barrier, files, tenants, calls).routes());
+        routes.addAll(new UserResource(source, store, barrier, tenants, calls).routes());
         routes.addAll(new StoredRuleResource(source, store, barrier, new RulePreviews(ports.clients(), calls), calls)
                 .routes());
         routes.addAll(new RuleResource(
@@ -262,11 +256,9 @@ final class Resources {
                 .routes());
     }
 
-    private void addPeople(@Nullable People people, AuditLog audit) {
-        routes.addAll(SessionResource.routes(people == null ? null : people.operators()));
-        if (people != null) {
+    private void addPeople(People people, AuditLog audit) {
+        routes.addAll(SessionResource.routes(people.operators()));
             routes.addAll(new SignInResource(people, audit).routes());
             routes.addAll(new OperatorResource(people).routes());
-        }
     }
 }

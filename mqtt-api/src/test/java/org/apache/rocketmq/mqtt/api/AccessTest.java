@@ -51,7 +51,7 @@ final class AccessTest extends TwoGateways {
 
     @Test
     void aTokenInTheFileOfAnotherGatewayIsListedAndRevoked() throws Exception {
-        two.tokens.put(new Token("old", Role.ADMIN, Token.hashOf("secret"), null));
+        two.addToken(new Token("old", Role.ADMIN, Token.hashOf("secret"), null));
         assertThat(one.get("/tokens", "TokenPage").toString()).contains("old", "file");
         assertThat(one.send("GET", "/overview", "").body())
                 .contains("apiTokensFile: differs between the gateways [one] and [two]");
@@ -75,7 +75,7 @@ final class AccessTest extends TwoGateways {
 
     @Test
     void tokensThatHaveSuchANameStayValid() throws Exception {
-        one.tokens.put(new Token("adminToken", Role.VIEWER, Token.hashOf("secret"), null));
+        one.addToken(new Token("adminToken", Role.VIEWER, Token.hashOf("secret"), null));
 
         assertThat(one.send("GET", "/self", "", "secret").statusCode()).isEqualTo(200);
         assertThat(one.send("DELETE", "/tokens/adminToken", "").statusCode()).isEqualTo(200);
@@ -94,7 +94,7 @@ final class AccessTest extends TwoGateways {
 
     @Test
     void expiredTokensAreRefused() throws Exception {
-        one.tokens.put(new Token("old", Role.ADMIN, Token.hashOf("secret"), Instant.EPOCH));
+        one.addToken(new Token("old", Role.ADMIN, Token.hashOf("secret"), Instant.EPOCH));
 
         assertThat(one.send("GET", "/self", "", "secret").statusCode()).isEqualTo(401);
         assertThat(one.send("PUT", "/tokens/x", "{\"role\":\"admin\",\"expiresAt\":\"2020-01-01T01:00:00+01:00\"}")
@@ -112,7 +112,7 @@ final class AccessTest extends TwoGateways {
     @Test
     void aFileWithAnErrorIsNotUsed() throws Exception {
         String secret = "of-the-file";
-        one.tokens.put(new Token("kept", Role.VIEWER, Token.hashOf(secret), null));
+        one.addToken(new Token("kept", Role.VIEWER, Token.hashOf(secret), null));
 
         Files.writeString(folder.resolve("one.tokens"), "# comment\nkept viewer nohash\n");
         one.tokens.reload();

@@ -58,8 +58,8 @@ final class ConsoleQuestionsTest {
         }
         two.topics.update();
         one.access.listeners = List.of(
-                new Listener("mqtt", "tcp://0.0.0.0:1883", "none", false),
-                new Listener("ws", "ws://127.0.0.1:8083/mqtt", "none", false),
+                new Listener("mqtt", "tcp://0.0.0.0:1883", "none", false, null),
+                new Listener("ws", "ws://127.0.0.1:8083/mqtt", "none", false, null),
                 new Listener("of-acme", "tls://192.0.2.9:8883", "required", false, "acme"),
                 new Listener("of-other", "tcp://192.0.2.9:1884", "none", false, "other"));
         two.access.listeners = one.access.listeners;

@@ -255,14 +255,13 @@ final class CtlTest {
     }
 
     @Test
-    void statusNamesTheGatewaysThatKeepAnEarlierFormat() {
-        gateway.access.compatibleWith = "none";
+    void statusNamesTheGatewaysThatHoldAnUpgradeOpen() {
         assertThat(run("status")).isZero();
         assertThat(printed()).doesNotContain("compatibleWith");
 
-        gateway.access.compatibleWith = "2.1.0";
+        gateway.compatibleWith = "6";
         assertThat(run("status")).isZero();
-        assertThat(printed()).containsPattern("compatibleWith\\Rone .* 2\\.1\\.0\\R");
+        assertThat(printed()).containsPattern("compatibleWith\\Rone .* 6\\R");
     }
 
     @Test
@@ -517,8 +516,8 @@ final class CtlTest {
 
     @Test
     void usesTheTokenOfItsInstallationInsteadOfThatForMonitoring(@TempDir Path folder) throws Exception {
-        gateway.tokens.put(new Token("local", Role.OPERATOR, Token.hashOf("local-secret"), null));
-        gateway.tokens.put(new Token("ann", Role.VIEWER, Token.hashOf("ann-secret"), null));
+        gateway.addToken(new Token("local", Role.OPERATOR, Token.hashOf("local-secret"), null));
+        gateway.addToken(new Token("ann", Role.VIEWER, Token.hashOf("ann-secret"), null));
         Path local = Files.writeString(folder.resolve("admin-token"), "local-secret\n");
         gateway.access.allowsAll = true;
         run("publish", "a/1", "x", "--retain");

@@ -62,7 +62,7 @@ final class DeliveryCauseTest extends DeliveryQuestions {
     }
 
     @Test
-    void tellsEarlierReleasesOfARefusalInTheirWords() {
+    void theEvidenceHasAllThatRelease220Reads() {
         refuse();
         Payload question = Payload.ofUtf8("history.evidence\n{'client':'car','isStored':true,'topic':'a/1',"
                 + "'qos':'AT_LEAST_ONCE','broker':'b','position':5,'storedAtMillis':1}");
@@ -77,7 +77,8 @@ final class DeliveryCauseTest extends DeliveryQuestions {
                         .getAsJsonObject("omissions")
                         .get(queue.value())
                         .getAsString())
-                .isEqualTo("NOT_REPEATED");
+                .isEqualTo("REFUSED");
+        assertThat(answer).contains("\"isComplete\":true");
     }
 
     @Test

@@ -25,7 +25,6 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
-import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -232,22 +231,5 @@ final class DeliveryProofTest {
         serving.clients.options = SubscriptionOptions.NONE;
         events.subscriptionChanged(CAR, true, FILTER);
         assertThat(why(message, "verdict")).isEqualTo("unknown");
-    }
-
-    @Test
-    void tellsFormerGatewaysWhenAClientSubscribed() {
-        events.subscriptionStarted(CAR, true, FILTER, at(4));
-        events.subscriptionEnded(CAR, true, FILTER);
-        events.subscriptionStarted(CAR, false, FILTER, at(6));
-        events.subscriptionStarted(CAR, false, new TopicFilter("b"), at(7));
-        Payload question = Payload.ofUtf8("history.starts\n{'client':'car','filter':'a/#','broker':'b'}");
-
-        String answer = member.ask("two", Peers.Service.OPERATIONS, question)
-                .toCompletableFuture()
-                .join()
-                .utf8();
-
-        assertThat(answer.replace("\"", "").replaceAll("\\d{4}-[^Z]+Z", "T"))
-                .isEqualTo("{items:[{position:4,at:T},{position:6,at:T}],since:T}");
     }
 }

@@ -47,9 +47,9 @@ final class DeviceRoutesTest {
     @BeforeEach
     void start(@TempDir Path folder) {
         gateway = new TestGateway(new InMemoryCluster().join("one"), directory, folder);
-        gateway.tokens.put(new Token("plant", Role.PUBLISHER, Token.hashOf("publisher"), null));
-        gateway.tokens.put(new Token("ann", Role.OPERATOR, Token.hashOf("operator"), null));
-        gateway.tokens.put(new Token("bob", Role.VIEWER, Token.hashOf("viewer"), null));
+        gateway.addToken(new Token("plant", Role.PUBLISHER, Token.hashOf("publisher"), null));
+        gateway.addToken(new Token("ann", Role.OPERATOR, Token.hashOf("operator"), null));
+        gateway.addToken(new Token("bob", Role.VIEWER, Token.hashOf("viewer"), null));
     }
 
     @AfterEach

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -17,10 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
 
     volatile boolean hasUsers = true;
-    volatile String compatibleWith = "";
 
-    private static final Rule OWN = new Rule(1, "allow publish topic=%u/#", null);
-    private static final Rule OTHERS = new Rule(4, "deny both topic=*", "* is no wildcard");
+    private static final Rule OWN = new Rule(1, "allow publish topic=%u/#", null, false);
+    private static final Rule OTHERS = new Rule(4, "deny both topic=*", "* is no wildcard", false);
 
     final Map<String, String> hashes = new ConcurrentHashMap<>();
     volatile boolean allowsAll;
@@ -54,16 +54,12 @@ final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
 
     @Override
     public List<Setting> settings() {
-        Setting auth = new Setting("auth", "file", "service.conf", "How clients prove their identity.");
-        String format = compatibleWith;
-        return format.isEmpty()
-                ? List.of(auth)
-                : List.of(auth, new Setting("compatibleWith", format, "service.conf", "An earlier format."));
+        return List.of(new Setting("auth", "file", "service.conf", "How clients prove their identity."));
     }
 
     @Override
-    public Rules rules() {
-        return new Rules("file", "conf/acl.conf", false, List.of(OWN, OTHERS));
+    public Rules rules(Tenant tenant) {
+        return tenant.isDefault() ? new Rules("file", "conf/acl.conf", false, List.of(OWN, OTHERS)) : new Rules("file", null, false, List.of());
     }
 
     @Override
@@ -92,11 +88,6 @@ final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
         if (!hash.startsWith("hash") && !hash.startsWith("$sha256$")) {
             throw new IllegalArgumentException("unknown hash format");
         }
-    }
-
-    @Override
-    public boolean changeFile(String name, @Nullable String hash) {
-        return (hash == null ? hashes.remove(name) : hashes.put(name, hash)) != null;
     }
 
     @Override

@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.jspecify.annotations.Nullable;
 
 /** Entries in memory, on one page. No worker takes them. */
-final class FakeTimetable implements Timetable {
+public final class FakeTimetable implements Timetable {
 
     private final Map<String, Entry> entries = new ConcurrentHashMap<>();
 

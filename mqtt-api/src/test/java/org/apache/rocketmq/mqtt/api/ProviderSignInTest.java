@@ -82,13 +82,13 @@ final class ProviderSignInTest {
                                 "groups",
                                 Map.of(
                                         "admins",
-                                        new Grant(Role.ADMIN),
+                                        new Grant(Role.ADMIN, Tenant.DEFAULT),
                                         "staff",
-                                        new Grant(Role.VIEWER),
+                                        new Grant(Role.VIEWER, Tenant.DEFAULT),
                                         "team",
                                         new Grant(Role.ADMIN, new Tenant("acme")),
                                         "senders",
-                                        new Grant(Role.OPERATOR))))));
+                                        new Grant(Role.OPERATOR, Tenant.DEFAULT))))));
     }
 
     private void answer(HttpExchange exchange) throws IOException {

@@ -21,7 +21,7 @@ final class PublishGuardsTest extends TwoGateways {
 
     @BeforeEach
     void addOperator() {
-        one.tokens.put(new Token("plant", Role.OPERATOR, Token.hashOf("operator"), null));
+        one.addToken(new Token("plant", Role.OPERATOR, Token.hashOf("operator"), null));
     }
 
     @ParameterizedTest

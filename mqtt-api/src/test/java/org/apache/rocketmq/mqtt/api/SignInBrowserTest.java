@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import static org.apache.rocketmq.mqtt.api.SignInCluster.PASSWORD;
 import static org.apache.rocketmq.mqtt.api.SignInCluster.success;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -75,7 +76,7 @@ final class SignInBrowserTest {
                 "the secret: 100%",
                 URI.create(url),
                 "profile",
-                new ClaimMapping("preferred_username", "groups", Map.of("admin", new Grant(Role.ADMIN))));
+                new ClaimMapping("preferred_username", "groups", Map.of("admin", new Grant(Role.ADMIN, Tenant.DEFAULT))));
     }
 
     @AfterAll

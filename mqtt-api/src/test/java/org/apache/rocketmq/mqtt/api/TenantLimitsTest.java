@@ -270,7 +270,7 @@ final class TenantLimitsTest extends TwoGateways {
 
     @Test
     void aBusyTenantDisplacesOnlyItsOwnAuditEntries() {
-        AuditLog log = new AuditLog("one", InstantSource.system());
+        AuditLog log = new AuditLog("one", null, InstantSource.system());
         for (AuditEntry.Kind kind : AuditEntry.Kind.values()) {
             log.add(kind, null, "address", "quiet", 200, null);
             for (int i = 0; i < (kind == AuditEntry.Kind.CHANGE ? 10_000 : 1_000); i++) {

@@ -8,7 +8,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
 import org.apache.rocketmq.mqtt.api.ctl.Ctl;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.junit.jupiter.api.Test;
 
 final class TenantsTest extends TwoGateways {
@@ -76,14 +75,6 @@ final class TenantsTest extends TwoGateways {
                 .isEqualTo("b");
         assertThat(two.get("/tenants?after=b", "TenantPage").getAsJsonArray("items"))
                 .hasSize(1);
-    }
-
-    @Test
-    void isRefusedDuringAnUpgrade() {
-        cluster.join("old", Feature.compatibleWith("9dc8cae3"));
-
-        assertThat(ctl(TestGateway.ADMIN, "tenants", "add", "acme")).isEqualTo(1);
-        assertThat(printed.toString(UTF_8)).contains("tenants are " + Feature.NOT_YET);
     }
 
     @Test

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import org.apache.rocketmq.mqtt.api.access.TokenFiles;
+import org.apache.rocketmq.mqtt.api.access.Token;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -76,12 +78,15 @@ final class TestGateway implements AutoCloseable {
 
     volatile List<String> metadataProblems = List.of();
 
+    volatile @Nullable String compatibleWith;
+
     final History history = new History(Authorizer.OPEN, System::currentTimeMillis);
     final Traces traces;
     final Api api;
     private final HttpServer server;
     private boolean isClosed;
     final Tokens tokens;
+    private final Path tokenFile;
     final Bans bans;
     final FakeClients clients;
     private final InMemoryRoutes routes = new InMemoryRoutes();
@@ -119,8 +124,9 @@ final class TestGateway implements AutoCloseable {
         clients = new FakeClients(directory, name);
         system = new FakeSystem(clients);
         queues = new FakeNamedQueues(directory, messages);
+        tokenFile = folder.resolve(name + ".tokens");
         tokens = new Tokens(
-                folder.resolve(name + ".tokens"),
+                tokenFile,
                 Map.of(ADMIN, new Caller("adminToken", Role.ADMIN)),
                 InstantSource.system(),
                 directory.access.newFeed());
@@ -164,7 +170,9 @@ final class TestGateway implements AutoCloseable {
                         brokerProblems,
                         metadataProblems,
                         List.of(),
-                        Map.of("mqtt_publish_in_total", 7.0)),
+                        Map.of("mqtt_publish_in_total", 7.0),
+null,
+compatibleWith),
                 wanted -> isDraining = wanted,
                 this::forgetBroker,
                 () -> CompletableFuture.completedStage(new Totals(2, 3, 4)),
@@ -195,6 +203,12 @@ final class TestGateway implements AutoCloseable {
                 (proxy, method, args) -> method.getName().equals("add")
                         ? routes.add((TopicFilter) args[0]).thenCompose(added -> routing)
                         : method.invoke(routes, args));
+    }
+
+    /** Adds a token to the file of this gateway. */
+    void addToken(Token token) {
+        TokenFiles.add(tokenFile, token);
+        tokens.reload();
     }
 
     /** Reports connections of a client that all ended for the same reason. */

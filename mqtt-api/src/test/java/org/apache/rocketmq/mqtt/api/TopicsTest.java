@@ -173,7 +173,7 @@ final class TopicsTest extends TwoGateways {
 
     @Test
     void aViewerSeesNoContentAnywhere() throws Exception {
-        one.tokens.put(new Token("v", Role.VIEWER, Token.hashOf("viewer"), null));
+        one.addToken(new Token("v", Role.VIEWER, Token.hashOf("viewer"), null));
         one.search.add("m", message("plant", "secret"), 1);
         one.send("POST", "/publish", """
                 {"topic": "plant", "payload": "secret", "retain": true, "correlationData": "secret",

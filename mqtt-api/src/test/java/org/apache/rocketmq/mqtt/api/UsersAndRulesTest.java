@@ -8,7 +8,6 @@ import com.google.gson.JsonParser;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.junit.jupiter.api.Test;
 
 final class UsersAndRulesTest extends TwoGateways {
@@ -224,14 +223,5 @@ final class UsersAndRulesTest extends TwoGateways {
             assertThat(storeRules("allow partial user=" + i)).isEqualTo(200);
         }
         assertThat(ruleRows(AccessStore.FORMER_RULES)).hasSizeBetween(1, AccessStore.MAX_FORMER_RULES);
-    }
-
-    @Test
-    void storesNothingThatAnEarlierReleaseCannotRead() throws Exception {
-        cluster.join("old", Feature.compatibleWith("2.0.0"));
-
-        assertThat(storeRules("allow both client~=a")).isEqualTo(409);
-        assertThat(storeRules("allow partial")).isEqualTo(200);
-        assertThat(ruleRows("")).hasSize(1);
     }
 }

@@ -13,12 +13,11 @@ import org.apache.rocketmq.mqtt.api.http.HttpServer;
 import org.apache.rocketmq.mqtt.api.http.MonitoringPages;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.launcher.config.AdminSettings;
 
-/** The {@link HttpServer} of this process, with the settings of its configuration. Extensions know it by this type. */
+/** The {@link HttpServer} of this process, with the settings of its configuration. */
 public final class AdminServer implements AutoCloseable {
 
     private static final Duration LIFE = Duration.ofSeconds(15);
@@ -66,24 +65,5 @@ public final class AdminServer implements AutoCloseable {
     @Override
     public void close() {
         server.close();
-    }
-
-    /** @deprecated use {@link AdminSettings} */
-    @Deprecated
-    public record Lock(String token, Optional<TlsFiles> tls) {
-
-        /** Omits the token. */
-        @Override
-        public String toString() {
-            return "Lock[" + tls + "]";
-        }
-    }
-
-    /** @deprecated use {@link #open(AdminSettings, Pages, Meters)} */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static AdminServer open(InetSocketAddress address, Lock lock, Pages pages, Meters meters)
-            throws IOException {
-        return open(new AdminSettings(address, lock.token(), lock.tls()), pages, meters);
     }
 }

@@ -57,8 +57,7 @@ public record AccessReport(
                 .filter(AccessSettings.Users.class::isInstance)
                 .map(method -> new FileUsers(
                         ((AccessSettings.Users) method).settings().file(),
-                        () -> authenticators.flatMap(AuthenticatorChain::usersOfFile),
-                        () -> authenticators.ifPresent(AuthenticatorChain::reloadUsers)))
+                        () -> authenticators.flatMap(AuthenticatorChain::usersOfFile)))
                 .findFirst()
                 .orElse(null);
         return new AccessReport(settings, authorizer, stage, users);
@@ -160,11 +159,6 @@ public record AccessReport(
         return authorizer == Authorizer.OPEN
                 ? new Rules("none", null, true, List.of())
                 : new Rules("plugin", authorizer.getClass().getName(), false, List.of());
-    }
-
-    @Override
-    public Rules rules() {
-        return rules(Tenant.DEFAULT);
     }
 
     private static Stream<RuleListing> listings(RuleAuthorizer rules, Tenant tenant) {

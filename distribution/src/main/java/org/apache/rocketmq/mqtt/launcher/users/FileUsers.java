@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.launcher.users;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -13,8 +12,6 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.cs.auth.Users;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +22,8 @@ import org.slf4j.LoggerFactory;
  * The file of users and the hashes of passwords, for the REST API. Safe for any thread.
  *
  * @param inUse the last valid contents of the file; empty if an extension has replaced the authenticators
- * @param reload returns when the present contents apply
  */
-public record FileUsers(Path path, Supplier<Optional<Users>> inUse, Runnable reload) implements AccessSource.Users {
+public record FileUsers(Path path, Supplier<Optional<Users>> inUse) implements AccessSource.Users {
     private static final Logger LOG = LoggerFactory.getLogger(FileUsers.class);
 
     /** Includes a user whom {@code passwd} has just added. A damaged file must not prevent a revocation. */
@@ -58,22 +54,6 @@ public record FileUsers(Path path, Supplier<Optional<Users>> inUse, Runnable rel
     @Override
     public void check(String name, String hash) {
         Users.check(name, PasswordHash.parse(hash));
-    }
-
-    @Override
-    public synchronized boolean changeFile(String name, @Nullable String hash) {
-        if (Files.exists(path) && !Files.isRegularFile(path)) { // usersFile=none reads the null device
-            throw new GatewayException(
-                    Category.REFUSED, "usersFile: no file (expected: one until the upgrade has ended)");
-        }
-        try {
-            UsersFile file = new UsersFile(path);
-            boolean existed = hash == null ? file.delete(name) : file.put(name, PasswordHash.parse(hash));
-            reload.run();
-            return existed;
-        } catch (IOException | IllegalArgumentException e) {
-            throw new GatewayException(Category.RETRY, "the file of users cannot be used: " + e, e);
-        }
     }
 
     public String digest() {

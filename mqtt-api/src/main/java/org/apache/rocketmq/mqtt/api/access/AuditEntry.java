@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request in the audit log.
  *
- * @param kind null from gateways of earlier releases
  * @param who name of the token or the person; empty if it is unknown
  * @param action method and path, and the body of changes that have one, except for messages and passwords
  * @param result HTTP status
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record AuditEntry(
         Instant at,
         String gateway,
-        @Nullable Kind kind,
+        Kind kind,
         String who,
         @Nullable Role role,
         String address,
@@ -47,23 +46,9 @@ public record AuditEntry(
     public AuditEntry {
         Objects.requireNonNull(at, "at");
         Objects.requireNonNull(gateway, "gateway");
+        Objects.requireNonNull(kind, "kind");
         Objects.requireNonNull(who, "who");
         Objects.requireNonNull(action, "action");
-    }
-
-    /** An entry of a token. */
-    public AuditEntry(
-            Instant at,
-            String gateway,
-            @Nullable Kind kind,
-            String who,
-            @Nullable Role role,
-            String address,
-            String action,
-            int result,
-            @Nullable String reason,
-            @Nullable Long count) {
-        this(at, gateway, kind, who, role, address, action, result, reason, count, null, null);
     }
 
     /** A text that grows with the time, and is different for each entry of the cluster. */

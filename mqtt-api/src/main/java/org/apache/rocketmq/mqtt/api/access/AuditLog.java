@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,12 +52,7 @@ public final class AuditLog {
 
     private record Publishes(AuditEntry last, long count, Instant loggedAt) {}
 
-    /** A log that keeps its changes in memory only. */
-    public AuditLog(String gateway, InstantSource clock) {
-        this(gateway, null, clock);
-    }
-
-    /** @param changeFile need not exist */
+    /** @param changeFile need not exist; null keeps the changes in memory only */
     public AuditLog(String gateway, @Nullable Path changeFile, InstantSource clock) {
         this.gateway = gateway;
         this.clock = clock;
@@ -215,48 +209,5 @@ public final class AuditLog {
             publishes.values().forEach(each -> all.add(each.last));
         }
         return all;
-    }
-
-    /** @deprecated use {@link AuditEntry} */
-    @Deprecated
-    public record Entry(
-            Instant at,
-            String gateway,
-            String who,
-            @Nullable Role role,
-            String address,
-            String action,
-            int result,
-            @Nullable String reason) {}
-
-    /** @deprecated use the method that takes a kind */
-    @Deprecated
-    public void add(
-            String who, @Nullable Role role, String address, String action, int result, @Nullable String reason) {
-        add(
-                role == null ? Kind.ACCESS : Kind.CHANGE,
-                role == null ? null : new Caller(who, role),
-                address,
-                action,
-                result,
-                reason);
-    }
-
-    /** @deprecated use {@link #all} */
-    @Deprecated
-    public List<Entry> latest(int most) {
-        return all().stream()
-                .sorted(Comparator.comparing(AuditEntry::at).reversed())
-                .limit(most)
-                .map(each -> new Entry(
-                        each.at(),
-                        each.gateway(),
-                        each.who(),
-                        each.role(),
-                        each.address(),
-                        each.action(),
-                        each.result(),
-                        each.reason()))
-                .toList();
     }
 }

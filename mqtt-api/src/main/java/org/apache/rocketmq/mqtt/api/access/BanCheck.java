@@ -24,11 +24,6 @@ public record BanCheck(Bans bans, Authenticator next, Tenants tenants)
 
     private static final Verdict BANNED = RefusalReason.BANNED.verdict();
 
-    /** For plug-ins that replace the bean {@code ports}. */
-    public BanCheck(Bans bans, Authenticator next) {
-        this(bans, next, Tenants.none());
-    }
-
     @Override
     public CompletionStage<Verdict> authenticate(Credentials credentials, LoginAttempt attempt) {
         if (bans.isEmpty()) {

@@ -2,11 +2,9 @@
 package org.apache.rocketmq.mqtt.api.access;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -16,15 +14,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.apache.rocketmq.mqtt.common.file.FileText;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessCopy;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
-import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,11 +45,6 @@ public final class Tokens {
     private final AccessFeed feed;
     private final AccessCopy stored;
     private volatile Map<String, Token> storedByHash = Map.of();
-
-    /** Without the metadata. */
-    public Tokens(Path file, Map<String, Caller> configured, InstantSource clock) {
-        this(file, configured, clock, new MemoryAccessStore().newFeed());
-    }
 
     /** @param configured further callers by their secrets */
     public Tokens(Path file, Map<String, Caller> configured, InstantSource clock, AccessFeed feed) {
@@ -178,35 +167,5 @@ public final class Tokens {
             throw new IllegalArgumentException("a token of a tenant (expected: mqttctl --tenant NAME tokens create)");
         }
         return words.isBlank() ? Optional.empty() : Optional.of(Token.parse(words));
-    }
-
-    /** Adds a token to the file of this gateway, or replaces the one with its name. */
-    public void put(Token token) {
-        change(token.name(), token);
-    }
-
-    /** Changes the file of this gateway. @return whether there was a token with this name */
-    public boolean delete(String name) {
-        return change(name, null);
-    }
-
-    /** Keeps comments and the order of the lines, and replaces the file in one step. */
-    private synchronized boolean change(String name, @Nullable Token token) {
-        try {
-            List<String> lines = new ArrayList<>(read().lines().toList());
-            boolean existed = lines.removeIf(
-                    line -> tokenIn(line).filter(old -> old.name().equals(name)).isPresent());
-            if (token != null) {
-                lines.add(token.line());
-            }
-            String now = String.join("\n", lines) + "\n";
-            Files.createDirectories(file.toAbsolutePath().getParent());
-            AtomicFile.writeSecret(file, now.getBytes(StandardCharsets.UTF_8));
-            content = now;
-            use(lines);
-            return existed;
-        } catch (IOException e) {
-            throw new GatewayException(Category.RETRY, file + ": cannot be changed: " + e, e);
-        }
     }
 }

@@ -56,7 +56,7 @@ final class FrontCensus {
         return linked.keySet().stream().filter(run -> !stopped.contains(run));
     }
 
-    /** What the metadata should have instead of these rows. A front of an earlier release announces no stop, so it gets none. */
+    /** What the metadata should have instead of these rows. A front gets a row once it has started and told its name. */
     Map<String, Row> update(Map<String, Row> stored, long nowMillis) {
         Map<String, Row> next = new TreeMap<>();
         running()

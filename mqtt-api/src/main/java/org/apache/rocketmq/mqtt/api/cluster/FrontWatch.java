@@ -12,7 +12,6 @@ import org.apache.rocketmq.mqtt.api.cluster.FrontCensus.Report;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls.NoDetails;
 import org.apache.rocketmq.mqtt.api.cluster.StoredFronts.Row;
 import org.apache.rocketmq.mqtt.api.cluster.StoredFronts.Rows;
-import org.apache.rocketmq.mqtt.common.internal.compat.ClusterFormats;
 import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks;
 import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Survey;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -131,12 +130,11 @@ public final class FrontWatch {
     }
 
     private CompletionStage<Fronts> update(@Nullable Rows read, FrontCensus census, int attempts) {
-        boolean mayStore = new ClusterFormats(calls.nodes()).hasFormat4();
         Map<String, Row> next = census.update(
                 read == null ? lastRows : read.rows(), calls.host().millis());
-        lastRows = mayStore ? next : Map.of();
+        lastRows = next;
         Fronts found = census.describe(next);
-        if (read == null || !mayStore || next.equals(read.rows())) {
+        if (read == null || next.equals(read.rows())) {
             return CompletableFuture.completedStage(found);
         }
         return tried(stored.replace(read, next))

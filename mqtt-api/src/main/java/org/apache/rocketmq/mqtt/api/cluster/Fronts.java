@@ -25,7 +25,7 @@ public record Fronts(List<Front> items, boolean isMissing, List<Unreached> unrea
     public static final String UNKNOWN = "unknown";
 
     /**
-     * @param version null for a front of an earlier release, which has its address as its name
+     * @param version null for a front that is starting, which has its address as its name
      * @param gateways those at the other ends of its links
      */
     public record Front(

@@ -27,9 +27,6 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
  */
 public final class GatewayCalls {
 
-    /** The reason for a gateway of release a5cdf23, which is to be expected during an upgrade. */
-    public static final String WITHOUT_API = "has an earlier version without the API: bans do not apply there";
-
     private final Host host;
     private final Nodes nodes;
     private final Peers peers;
@@ -125,9 +122,6 @@ public final class GatewayCalls {
 
     public static String reasonOf(Throwable fault) {
         Throwable cause = Stages.causeOf(fault);
-        if (String.valueOf(cause.getMessage()).endsWith("no service " + Service.OPERATIONS.number())) {
-            return WITHOUT_API;
-        }
         return cause instanceof JsonParseException ? "unreadable answer" : String.valueOf(cause.getMessage());
     }
 }

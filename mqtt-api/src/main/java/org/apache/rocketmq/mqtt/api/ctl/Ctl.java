@@ -203,12 +203,10 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
                 : 0;
     }
 
-    private JsonObject forPeople(Arguments arguments, JsonObject answer) throws IOException {
+    private static JsonObject forPeople(Arguments arguments, JsonObject answer) {
         Command command = arguments.command();
         if (command.addition() == Command.Addition.ATTENTION) {
-            JsonObject summary = Summary.of(answer);
-            new HeldFormats(api).addTo(summary);
-            return summary;
+            return Summary.of(answer);
         }
         if (command.addition() == Command.Addition.SIZES) {
             return Summary.ofCluster(answer);

@@ -11,14 +11,15 @@ import org.apache.rocketmq.mqtt.api.history.Omissions.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the {@link Evidence} that names causes. Gateways of earlier releases neither send nor read it.
+ * The part of the {@link Evidence} that names causes.
  *
  * @param refusals of the message
  * @param denials of subscriptions that match the message
  * @param steps from each gateway and of each kind, the last one before the message was stored and the first one since
  * @param members of a group; each gateway names two at most
  * @param subscriptionsSince earlier subscriptions and members may be missing, of sessions of any kind
- * @param isComplete false if a gateway of an earlier release has answered, which remembers nothing of groups
+ * @param isComplete always true, and only for gateways of release 2.2.0: without it, they doubt what became of the
+ *     messages of groups
  */
 record Background(
         List<Refusal> refusals,
@@ -29,7 +30,6 @@ record Background(
         boolean isComplete) {
 
     static final Background NONE = new Background(List.of(), List.of(), List.of(), List.of(), Instant.MIN, true);
-    static final Background MISSING = new Background(List.of(), List.of(), List.of(), List.of(), Instant.MAX, false);
 
     enum Kind {
         /** The client connected with a clean start. */
@@ -76,12 +76,12 @@ record Background(
                 both(steps, other.steps),
                 both(members, other.members),
                 Evidence.later(subscriptionsSince, other.subscriptionsSince),
-                isComplete && other.isComplete);
+                true);
     }
 
     /** What happened before this time may be missing. */
     Background since(Instant time) {
-        return new Background(refusals, denials, steps, members, Evidence.later(subscriptionsSince, time), isComplete);
+        return new Background(refusals, denials, steps, members, Evidence.later(subscriptionsSince, time), true);
     }
 
     static <T> List<T> both(List<T> one, List<T> other) {

@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param omissions why the client did not get the message, by light queue
  * @param moves how an operator changed whether the client gets the message, by light queue
  * @param omissionsSince earlier omissions and moves may be missing
- * @param discards the omissions that limits for backlogs have caused. Gateways of earlier releases neither send nor read them
- * @param background {@link Background#MISSING} from a gateway of an earlier release
+ * @param discards only from gateways of release 2.2.0, which send the reasons of some omissions here
  */
 record Evidence(
         List<Change> changes,
@@ -36,7 +35,7 @@ record Evidence(
         Map<String, Omission> omissions,
         Map<String, Move> moves,
         Instant omissionsSince,
-        Map<String, Omission> discards,
+        @Nullable Map<String, Omission> discards,
         Background background) {
 
     static final Evidence NONE = new Evidence(
@@ -48,13 +47,8 @@ record Evidence(
             Map.of(),
             Map.of(),
             Instant.MIN,
-            Map.of(),
+            null,
             Background.NONE);
-
-    Evidence {
-        discards = Objects.requireNonNullElse(discards, Map.of());
-        background = Objects.requireNonNullElse(background, Background.MISSING);
-    }
 
     /**
      * The start or the end of a subscription, or the start of a session.
@@ -88,14 +82,13 @@ record Evidence(
     /** Why the client did not get the message from a light queue; null if no gateway remembers that. */
     @Nullable
     Omission omission(String queue) {
-        return discards.getOrDefault(queue, omissions.get(queue));
+        return omissions.get(queue);
     }
 
     Evidence plus(Evidence other) {
         Map<String, Omission> allOmissions = new HashMap<>(omissions);
         allOmissions.putAll(other.omissions);
-        Map<String, Omission> allDiscards = new HashMap<>(discards);
-        allDiscards.putAll(other.discards);
+        allOmissions.putAll(Objects.requireNonNullElse(other.discards, Map.of()));
         Map<String, Move> allMoves = new HashMap<>(moves);
         other.moves.forEach(
                 (queue, move) -> allMoves.merge(queue, move, (one, two) -> one.at.isAfter(two.at) ? one : two));
@@ -110,7 +103,7 @@ record Evidence(
                 allOmissions,
                 allMoves,
                 later(omissionsSince, other.omissionsSince),
-                allDiscards,
+                null,
                 background.plus(other.background));
     }
 

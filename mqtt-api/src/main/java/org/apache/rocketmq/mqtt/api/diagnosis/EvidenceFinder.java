@@ -79,13 +79,7 @@ public final class EvidenceFinder {
         ClientId client = new ClientId(question.client);
         SubscriptionHistory changes = history.changesOf(question.isStored);
         Map<String, Omission> omitted = new HashMap<>();
-        Map<String, Omission> discards = new HashMap<>();
-        omissions.find(client, question.broker, question.position, question.qos).forEach((queue, why) -> {
-            omitted.put(queue.value(), forAllReleases(why));
-            if (why.limit() != null || why == Omission.DISALLOWED_TOPIC) {
-                discards.put(queue.value(), why);
-            }
-        });
+        omissions.find(client, question.broker, question.position, question.qos).forEach((queue, why) -> omitted.put(queue.value(), why));
         Map<String, Move> moves = new HashMap<>();
         history.moves()
                 .find(client, question.broker, question.position)
@@ -102,15 +96,8 @@ public final class EvidenceFinder {
                 moves,
                 Instant.ofEpochMilli(
                         Math.max(omissions.sinceMillis(), history.moves().sinceMillis())),
-                discards,
+                null,
                 new BackgroundFinder(history, omissions).find(question));
-    }
-
-    /** Earlier releases ignore a value that they do not know, and would call its message delivered. */
-    private static Omission forAllReleases(Omission why) {
-        return why == Omission.REFUSED || why == Omission.DISALLOWED_TOPIC || why.limit() != null
-                ? Omission.NOT_REPEATED
-                : why;
     }
 
     private static List<Change> changes(List<SubscriptionHistory.Change> changes, Question question) {

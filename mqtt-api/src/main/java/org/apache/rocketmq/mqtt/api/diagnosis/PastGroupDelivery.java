@@ -71,8 +71,6 @@ record PastGroupDelivery(Match match, PastDelivery past) {
             return "It has QoS 0, and was sent only if a member was connected.";
         } else if (omission != null) {
             return "Perhaps no member acknowledged it.";
-        } else if (!evidence.background().isComplete()) {
-            return "A gateway of an earlier release does not remember what became of it.";
         } else if (past.isForgotten(evidence.changesSince())) {
             return "The group may have begun after it was stored. "
                     + PastDelivery.memory("subscriptions", evidence.changesSince());
@@ -100,8 +98,7 @@ record PastGroupDelivery(Match match, PastDelivery past) {
     private Explanation beganLater(Change start) {
         String text = "The group began at " + start.at() + ", after the message was stored.";
         boolean mayHaveExisted = past.hadSubscribed(start.filter())
-                || past.isForgotten(past.evidence().changesSince())
-                || !past.evidence().background().isComplete();
+                || past.isForgotten(past.evidence().changesSince());
         return mayHaveExisted
                 ? match.is(Verdict.UNKNOWN, text + " An earlier group with this name may have received it.")
                 : match.is(Verdict.SUBSCRIBED_LATER, text);

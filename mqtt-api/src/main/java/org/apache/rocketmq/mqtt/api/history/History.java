@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.api.history;
 
 import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
-import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.ClientEventListeners;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -36,15 +35,6 @@ public record History(
                 new PositionMoves(clock),
                 new SessionDeletions(clock),
                 new Denials(authorizer, clock));
-    }
-
-    public History(
-            ClientHistory events,
-            SubscriptionHistory storedSessions,
-            SubscriptionHistory otherSessions,
-            PositionMoves moves,
-            Denials denials) {
-        this(events, storedSessions, otherSessions, moves, new SessionDeletions(Host.system()::millis), denials);
     }
 
     /** Hides the events and denials that are older than their tenant. */

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.api.http;
 
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Operators;
@@ -11,12 +10,8 @@ import org.apache.rocketmq.mqtt.api.access.Tokens;
 import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds who sends a request. Does not block.
- *
- * @param operators null if only tokens are accepted
- */
-record Callers(Tokens tokens, @Nullable Operators operators) {
+/** Finds who sends a request. Does not block. */
+record Callers(Tokens tokens, Operators operators) {
 
     private static String secretIn(HttpHeaders headers) {
         return Objects.requireNonNullElse(Credentials.tokenOf(headers::get), "");
@@ -25,17 +20,17 @@ record Callers(Tokens tokens, @Nullable Operators operators) {
     @Nullable
     Caller find(HttpHeaders headers) {
         String secret = secretIn(headers);
-        Caller person = operators == null ? null : operators.find(secret);
+        Caller person = operators.find(secret);
         return person != null || secret.isEmpty() ? person : tokens.find(secret);
     }
 
     /** Behind a load balancer, the first request after a sign-in can be faster than the news of it. */
     boolean isAhead(HttpHeaders headers) {
-        return operators != null && operators.isAhead(secretIn(headers));
+        return operators.isAhead(secretIn(headers));
     }
 
     CompletionStage<Void> catchUp() {
-        return operators == null ? CompletableFuture.completedStage(null) : operators.catchUp();
+        return operators.catchUp();
     }
 
     /** Why a request has no caller. */

@@ -45,11 +45,10 @@ public final class Dispatcher {
     private final AuditLog audit;
     private final Executor threads;
 
-    /** @param operators null if only tokens are accepted */
     public Dispatcher(
             List<Route> routes,
             Tokens tokens,
-            @Nullable Operators operators,
+            Operators operators,
             Tenants tenants,
             AuditLog audit,
             Executor threads) {

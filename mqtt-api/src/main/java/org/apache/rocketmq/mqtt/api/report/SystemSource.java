@@ -17,9 +17,8 @@ public interface SystemSource {
     List<Broker> brokers();
 
     /** Null if the gateway uses RocketMQ. */
-    default @Nullable OwnStore store() {
-        return null;
-    }
+    @Nullable
+    OwnStore store();
 
     /** The settings of brokers that {@code mqtt.sh check} would name, the most severe first. */
     List<Finding> findings();
@@ -31,9 +30,7 @@ public interface SystemSource {
     CompletionStage<List<Member>> members();
 
     /** Lets devices reach a topic of RocketMQ. Empty if they may never reach one of this name. */
-    default Optional<CompletionStage<Void>> openTopic(String topic) {
-        return Optional.empty();
-    }
+    Optional<CompletionStage<Void>> openTopic(String topic);
 
     /**
      * Totals since the start.

@@ -9,8 +9,4 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
  *
  * @param tenant the default one stands for the whole cluster
  */
-public record Grant(Role role, Tenant tenant) {
-    public Grant(Role role) {
-        this(role, Tenant.DEFAULT);
-    }
-}
+public record Grant(Role role, Tenant tenant) {}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.access;
 
+import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -27,32 +28,23 @@ final class TokensTest {
     }
 
     private Tokens open() {
-        return new Tokens(file(), Map.of(), InstantSource.system());
+        return new Tokens(file(), Map.of(), InstantSource.system(), new MemoryAccessStore().newFeed());
     }
 
     @ParameterizedTest
     @CsvSource({"UTF-8,true", "UTF-16LE,true", "UTF-16LE,false", "UTF-16BE,true", "ISO-8859-1,false"})
-    void readsAndChangesFilesOfOtherEditors(String encoding, boolean hasMark) throws IOException {
+    void readsFilesOfOtherEditors(String encoding, boolean hasMark) throws IOException {
         String text = (hasMark ? "\uFEFF" : "") + "# B\u00FCro\r\n" + LINE + "\r\n";
         Files.writeString(file(), text, Charset.forName(encoding));
-        Tokens tokens = open();
-        assertThat(tokens.find("secret")).isEqualTo(CI);
 
-        tokens.put(new Token("other", Role.VIEWER, Token.hashOf("another"), null));
-
-        assertThat(open().all()).extracting(Token::name).containsExactly("ci", "other");
+        assertThat(open().find("secret")).isEqualTo(CI);
     }
 
     @Test
     void skipsCommentsAndAnyBlanks() throws IOException {
         Files.writeString(file(), " \t# indented\n\u00A0\n\t" + LINE.replace(' ', '\u00A0') + " # for the build\n");
-        Tokens tokens = open();
-        assertThat(tokens.find("secret")).isEqualTo(CI);
 
-        assertThat(tokens.delete("ci")).isTrue();
-
-        assertThat(tokens.find("secret")).isNull();
-        assertThat(file()).content().contains("# indented");
+        assertThat(open().find("secret")).isEqualTo(CI);
     }
 
     @Test

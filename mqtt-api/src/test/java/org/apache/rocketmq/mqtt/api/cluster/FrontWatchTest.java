@@ -12,7 +12,6 @@ import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.FrontProcess;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.junit.jupiter.api.Test;
 
 final class FrontWatchTest {
@@ -165,19 +164,10 @@ final class FrontWatchTest {
     }
 
     @Test
-    void storesNoFrontOfAnEarlierRelease() {
+    void storesNoFrontBeforeItHasToldItsName() {
         one.links.link(new FrontProcess("192.0.2.5", "", 0), 1);
 
         assertThat(two.states()).containsExactly("192.0.2.5 running");
-        assertThat(stored()).isEmpty();
-    }
-
-    @Test
-    void storesNothingDuringAnUpgrade() {
-        cluster.join("old", Feature.compatibleWith("9dc8cae3"));
-        one.links.link(NORTH, 1);
-
-        assertThat(two.states()).containsExactly("north running");
         assertThat(stored()).isEmpty();
     }
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.http;
 
+import org.apache.rocketmq.mqtt.api.access.Operators;
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -37,14 +41,15 @@ final class BodyCollectorTest {
 
     @BeforeEach
     void start(@TempDir Path folder) {
+        AccessFeed feed = new MemoryAccessStore().newFeed();
         Tokens tokens = new Tokens(
-                folder.resolve("tokens"), Map.of(TOKEN, new Caller("test", Role.ADMIN)), InstantSource.system());
+                folder.resolve("tokens"), Map.of(TOKEN, new Caller("test", Role.ADMIN)), InstantSource.system(), feed);
         dispatcher = new Dispatcher(
                 List.of(Route.post("/size", Role.VIEWER, request -> answer)),
                 tokens,
-                null,
-                Tenants.none(),
-                new AuditLog("one", InstantSource.system()),
+new Operators(feed, InstantSource.system(), Duration.ofHours(1)),
+Tenants.none(),
+                new AuditLog("one", null, InstantSource.system()),
                 Runnable::run);
         pipeline = new HttpPipeline(new ApiRoutes(dispatcher), MAX_BODIES);
     }

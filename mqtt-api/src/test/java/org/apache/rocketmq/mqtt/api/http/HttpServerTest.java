@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.http;
 
+import org.apache.rocketmq.mqtt.api.access.Operators;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -55,6 +58,7 @@ final class HttpServerTest {
 
     @BeforeEach
     void start(@TempDir Path folder) throws IOException {
+        AccessFeed feed = new MemoryAccessStore().newFeed();
         api = new HttpPipeline(new ApiRoutes(new Dispatcher(
                 List.of(
                         Route.get("/now", Role.VIEWER, request -> CompletableFuture.completedStage("now")),
@@ -62,10 +66,10 @@ final class HttpServerTest {
                 new Tokens(
                         folder.resolve("tokens"),
                         Map.of("api", new Caller("test", Role.ADMIN)),
-                        InstantSource.system()),
-                null,
-                Tenants.none(),
-                new AuditLog("one", InstantSource.system()),
+                        InstantSource.system(), feed),
+new Operators(feed, InstantSource.system(), Duration.ofHours(1)),
+Tenants.none(),
+                new AuditLog("one", null, InstantSource.system()),
                 Runnable::run)));
         server = open("");
     }

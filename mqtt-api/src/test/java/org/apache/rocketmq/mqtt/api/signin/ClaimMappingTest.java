@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ClaimMappingTest {
 
-    private static final Map<String, Grant> ROLES = Map.of("ops", new Grant(Role.OPERATOR));
+    private static final Map<String, Grant> ROLES = Map.of("ops", new Grant(Role.OPERATOR, Tenant.DEFAULT));
 
     @ParameterizedTest
     @ValueSource(strings = {"text", "realm_access.roles", "https://example.org/roles", "object"})
@@ -29,7 +29,7 @@ final class ClaimMappingTest {
                 "object",
                 Map.of("ops", "x"));
 
-        assertThat(new ClaimMapping("sub", claim, ROLES).grantIn(claims)).contains(new Grant(Role.OPERATOR));
+        assertThat(new ClaimMapping("sub", claim, ROLES).grantIn(claims)).contains(new Grant(Role.OPERATOR, Tenant.DEFAULT));
     }
 
     @Test
@@ -44,9 +44,9 @@ final class ClaimMappingTest {
     @Test
     void readsValuesWithBlanksAndCommas() {
         assertThat(ClaimMapping.parseRoles("Domain Admins = admin, \"cn=staff,o=x\"=viewer"))
-                .contains(Map.of("Domain Admins", new Grant(Role.ADMIN), "cn=staff,o=x", new Grant(Role.VIEWER)));
+                .contains(Map.of("Domain Admins", new Grant(Role.ADMIN, Tenant.DEFAULT), "cn=staff,o=x", new Grant(Role.VIEWER, Tenant.DEFAULT)));
         assertThat(ClaimMapping.parseRoles("\"cn=admin,o=x\"=viewer"))
-                .contains(Map.of("cn=admin,o=x", new Grant(Role.VIEWER)));
+                .contains(Map.of("cn=admin,o=x", new Grant(Role.VIEWER, Tenant.DEFAULT)));
     }
 
     @ParameterizedTest
@@ -65,7 +65,7 @@ final class ClaimMappingTest {
         assertThat(mapping.grantIn(ClaimMapping.merge(token, Map.of("email", "other", "email_verified", true))))
                 .isEmpty();
         assertThat(mapping.grantIn(ClaimMapping.merge(token, Map.of("email", "ops", "email_verified", true))))
-                .contains(new Grant(Role.OPERATOR));
+                .contains(new Grant(Role.OPERATOR, Tenant.DEFAULT));
     }
 
     @Test
@@ -76,7 +76,7 @@ final class ClaimMappingTest {
                 ClaimMapping.parseRoles("team=admin@acme, staff=viewer").orElseThrow());
 
         assertThat(mapping.grantIn(Map.of("groups", "team"))).contains(new Grant(Role.ADMIN, new Tenant("acme")));
-        assertThat(mapping.grantIn(Map.of("groups", List.of("team", "staff")))).contains(new Grant(Role.VIEWER));
+        assertThat(mapping.grantIn(Map.of("groups", List.of("team", "staff")))).contains(new Grant(Role.VIEWER, Tenant.DEFAULT));
         assertThat(ClaimMapping.parseRoles("team=admin@default")).isEmpty();
         assertThatThrownBy(() -> mapping.nameIn(Map.of("sub", "$tenant:acme/anna")))
                 .hasMessageContaining("not valid");

@@ -205,11 +205,6 @@ public final class AuthenticatorChain implements Authenticator, QueuingAuthentic
         return passwords().map(FileAuthenticator::usersOfFile);
     }
 
-    /** Returns when a change of the file of users is in use. */
-    public void reloadUsers() {
-        passwords().ifPresent(FileAuthenticator::reload);
-    }
-
     @Override
     public CompletionStage<Standing> standingOf(Authorizer.Person person) {
         return passwords()

@@ -101,12 +101,6 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
         users.reloadIfChanged();
     }
 
-    /** Uses a file that is known to be complete at once. Blocks. */
-    synchronized void reload() {
-        check();
-        check(); // a change counts when two checks have seen it
-    }
-
     Users usersOfFile() {
         return users.current();
     }

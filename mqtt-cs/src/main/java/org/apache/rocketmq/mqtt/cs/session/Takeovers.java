@@ -127,7 +127,6 @@ public final class Takeovers implements RouteListener {
         Meters meters = ports.meters();
         this.requested = meters.counter("mqtt_takeovers");
         this.unanswered = meters.counter("mqtt_takeovers_unanswered");
-        Counter unusedSeries = meters.discard("takeover_forgotten"); // earlier releases export it
         this.changesLost = meters.discard("takeover_changes");
         this.unwritten = new UnwrittenChanges(
                 Math.min(MAX_KEPT_BYTES, Runtime.getRuntime().maxMemory() / 32));

@@ -224,16 +224,6 @@ final class FileAuthenticatorTest {
     }
 
     @Test
-    void aChangeThroughTheApiAppliesAtOnce() throws IOException {
-        FileAuthenticator users = open(true);
-        write("alice", "another");
-
-        users.reload();
-
-        assertThat(verdict(users, by("c", "alice", "another"))).hasFieldOrPropertyWithValue("user", "alice");
-    }
-
-    @Test
     void reloadsTheFileWhenItChanges() throws IOException {
         FileAuthenticator users = open(true);
         verdict(users, by("c", "alice", "secret"));

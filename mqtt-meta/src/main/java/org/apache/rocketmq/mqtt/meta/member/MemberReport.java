@@ -41,7 +41,7 @@ record MemberReport(
         return new Answer.BookmarkValues(values);
     }
 
-    /** Reads an {@link #answer}, or a {@link DiskRoom#answer}, which is all that a member of an earlier release tells. */
+    /** Reads an {@link #answer}. A member that is starting sends no values. */
     static MemberReport of(Answer answer) {
         Map<String, Long> values = ((Answer.BookmarkValues) answer).values();
         Set<String> unreached = new HashSet<>();

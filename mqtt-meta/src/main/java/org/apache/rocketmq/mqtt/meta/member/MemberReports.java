@@ -56,9 +56,7 @@ final class MemberReports {
         long askedAt = host.nanos();
         try {
             Answer answer = network.ask(member, Probe.ofMember(self).query());
-            boolean isOfEarlierRelease = answer.equals(new Answer.BookmarkValues(Map.of()));
-            MemberReport report = MemberReport.of(isOfEarlierRelease ? network.ask(member, DiskRoom.QUERY) : answer);
-            latest.put(member, new Dated(report, askedAt));
+            latest.put(member, new Dated(MemberReport.of(answer), askedAt));
         } catch (IOException e) {
             latest.remove(member);
             LOG.debug("no report of member={}", member, e);

@@ -71,10 +71,9 @@ final class MemberReportsTest {
     }
 
     @Test
-    void aMemberOfAnEarlierReleaseTellsOnlyItsRoom() {
-        answer((member, query) ->
-                new Answer.BookmarkValues(query.equals(DiskRoom.QUERY) ? Map.of("FULL", 1L) : Map.of()));
+    void aMemberThatIsStartingMayNotLead() {
+        answer((member, query) -> new Answer.BookmarkValues(Map.of()));
         assertThat(reports.notOlderThan(AGE).values())
-                .containsExactly(new MemberReport(DiskRoom.Level.FULL, DiskDelay.UNKNOWN, false, Set.of(), Map.of()));
+                .containsExactly(new MemberReport(DiskRoom.Level.AMPLE, DiskDelay.UNKNOWN, false, Set.of(), Map.of()));
     }
 }

@@ -15,7 +15,6 @@ import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls.NoDetails;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
-import org.apache.rocketmq.mqtt.api.compat.UpgradeFiles;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
@@ -24,7 +23,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
-/** Tokens of the API. Changes go to the metadata or to {@link UpgradeFiles}; the list also has the tokens in the files of all gateways. */
+/** Tokens of the API. Changes go to the metadata; the list also has the tokens in the files of all gateways. */
 public final class AccessResource {
 
     private static final int MAX_OF_TENANT = 100;
@@ -32,7 +31,6 @@ public final class AccessResource {
     private final Host host;
     private final Tokens tokens;
     private final AccessBarrier barrier;
-    private final UpgradeFiles upgradeFiles;
     private final Operation<NoDetails, TokenPage> ofFile;
 
     /** @param source metadata or file */
@@ -49,11 +47,10 @@ public final class AccessResource {
 
     record Deleted(String name, boolean existed, List<Unreached> unreached) {}
 
-    public AccessResource(Tokens tokens, AccessBarrier barrier, UpgradeFiles upgradeFiles, GatewayCalls calls) {
+    public AccessResource(Tokens tokens, AccessBarrier barrier, GatewayCalls calls) {
         host = calls.host();
         this.tokens = tokens;
         this.barrier = barrier;
-        this.upgradeFiles = upgradeFiles;
         ofFile = calls.defineSync(
                 "tokens.ofFile",
                 NoDetails.class,
@@ -105,9 +102,7 @@ public final class AccessResource {
         String secret = Token.newSecret();
         Token token = Request.parse(
                 "token", wantedName, name -> new Token(name, role, Token.hashOf(secret), wanted.expiresAt()), "a name");
-        CompletionStage<List<Unreached>> written =
-                upgradeFiles.areInUse() ? upgradeFiles.putToken(token) : barrier.after(tokens.store(token));
-        return written.thenApply(unreached -> new NewToken(token.name(), role, token.expiresAt(), secret, unreached));
+        return barrier.after(tokens.store(token)).thenApply(unreached -> new NewToken(token.name(), role, token.expiresAt(), secret, unreached));
     }
 
     /** Each gateway keeps all tokens and operators in memory, so a tenant must not use up their room. */
@@ -127,12 +122,6 @@ public final class AccessResource {
     private CompletionStage<Deleted> delete(Request request) {
         String name = request.path("name");
         boolean usesFile = request.flag("useFile", false);
-        if (!usesFile && upgradeFiles.areInUse()) {
-            return upgradeFiles.deleteToken(name).thenApply(done -> {
-                require(!done.isUnknown(), "token: " + name, "the name of one in /tokens");
-                return new Deleted(name, done.existed(), done.unreached());
-            });
-        }
         return tokens.feed().catchUp().thenCompose(done -> {
             if (usesFile) {
                 require(tokens.isStored(name), "token: " + name, "one that was created or deleted through the API");

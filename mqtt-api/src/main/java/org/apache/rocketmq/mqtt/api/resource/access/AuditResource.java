@@ -28,7 +28,7 @@ public final class AuditResource {
     private final Operation<Question, Entries> find;
 
     /**
-     * Null stands for any. Gateways of earlier releases know only {@code most}.
+     * Null stands for any.
      *
      * @param text part of the action or the reason, in lower case
      * @param before position of the last entry of the former page
@@ -56,7 +56,7 @@ public final class AuditResource {
         private boolean matches(AuditEntry entry) {
             return entry.at().toEpochMilli() >= sinceMillis
                     && (tenant == null || tenant.equals(entry.tenant()))
-                    && (kind == null || kind == kindOf(entry))
+                    && (kind == null || kind == entry.kind())
                     && (who == null || who.equals(tenant == null ? entry.who() : Tenant.local(entry.who())))
                     && (text == null
                             || (entry.action() + " " + Objects.requireNonNullElse(entry.reason(), ""))
@@ -65,16 +65,7 @@ public final class AuditResource {
         }
     }
 
-    record Entries(List<AuditEntry> entries) {
-
-        /** Gateways of earlier releases ignore filters and paging, so their older entries are missing. */
-        Stream<Unreached> lack(Question question) {
-            boolean selects = !question.equals(new Question(question.most, null, null, null, null, null, 0));
-            return selects && entries.size() >= question.most && entries.get(0).kind() == null
-                    ? Stream.of(new Unreached(entries.get(0).gateway(), "its release reports only the latest entries"))
-                    : Stream.empty();
-        }
-    }
+    record Entries(List<AuditEntry> entries) {}
 
     record AuditPage(List<AuditEntry> items, @Nullable String next, List<Unreached> unreached) {}
 
@@ -102,25 +93,11 @@ public final class AuditResource {
                 tenant == null ? 0 : tenant.createdAtMillis());
         return find.askAll(question).thenApply(answers -> {
             List<AuditEntry> found = question.select(answers.answers().stream().flatMap(part -> part.entries.stream()));
-            List<Unreached> unreached = Stream.concat(
-                            answers.unreached().stream(),
-                            answers.answers().stream().flatMap(part -> part.lack(question)))
-                    .toList();
             return found.size() > limit
                     ? new AuditPage(
-                            found.subList(0, limit), found.get(limit - 1).position(), unreached)
-                    : new AuditPage(found, null, unreached);
+                            found.subList(0, limit), found.get(limit - 1).position(), answers.unreached())
+                    : new AuditPage(found, null, answers.unreached());
         });
-    }
-
-    private static AuditEntry.Kind kindOf(AuditEntry entry) {
-        if (entry.kind() != null) {
-            return entry.kind();
-        }
-        if (entry.role() == null || entry.action().startsWith("GET ")) {
-            return AuditEntry.Kind.ACCESS;
-        }
-        return entry.action().startsWith("POST /api/v1/publish") ? AuditEntry.Kind.PUBLISH : AuditEntry.Kind.CHANGE;
     }
 
     private static AuditEntry.@Nullable Kind kind(@Nullable String text) {

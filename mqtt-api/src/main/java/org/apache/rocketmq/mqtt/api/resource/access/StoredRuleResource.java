@@ -17,8 +17,6 @@ import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
-import org.apache.rocketmq.mqtt.common.internal.access.RuleText;
-import org.apache.rocketmq.mqtt.common.internal.compat.ClusterFormats;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
@@ -88,17 +86,13 @@ public record StoredRuleResource(
         return request.scope().isCluster() ? MAX_BYTES : MAX_BYTES_OF_TENANT;
     }
 
-    private boolean hasFormat5() {
-        return new ClusterFormats(calls.nodes()).hasFormat5();
-    }
-
     private CompletionStage<Boolean> write(Request request, Edit edit, String text) {
         Tenant tenant = request.scope().tenant();
         boolean mayBePartial = text.contains("partial")
                 || source.rules(tenant).items().stream()
                         .anyMatch(rule -> rule.text().contains("partial"));
         return read(request).thenCompose(old -> {
-            CompletionStage<?> kept = hasFormat5() && edit.accepts(old) && edit.changes(old)
+            CompletionStage<?> kept = edit.accepts(old) && edit.changes(old)
                     ? new FormerRules(store, tenant, 2 * maxBytes(request))
                             .add(old.value(), calls.host().millis(), mayBePartial)
                     : CompletableFuture.completedStage(null);
@@ -139,9 +133,6 @@ public record StoredRuleResource(
         if (bytes > most) {
             throw new ApiException(
                     ApiException.Code.TOO_LARGE, "text: " + bytes + " bytes (expected: at most " + most + ")");
-        }
-        if (!hasFormat5() && RuleText.mayHaveExpressions(text)) {
-            throw ApiException.conflict("user~= and client~=: " + ClusterFormats.NOT_YET);
         }
         try {
             source.checkRules(text);

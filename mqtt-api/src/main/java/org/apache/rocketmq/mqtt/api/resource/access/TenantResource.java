@@ -24,7 +24,6 @@ import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.TenantEntry;
 import org.apache.rocketmq.mqtt.common.internal.access.TenantEntry.State;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
-import org.apache.rocketmq.mqtt.common.internal.compat.ClusterFormats;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
@@ -175,9 +174,6 @@ public record TenantResource(
         Tenant tenant = tenantOf(request);
         List<@Nullable String> given = request.body().length == 0 ? null : request.body(Wanted.class).serverNames;
         List<String> names = given == null ? null : serverNames(given);
-        if (!new ClusterFormats(calls.nodes()).hasFormat4()) {
-            throw ApiException.conflict("tenants are " + ClusterFormats.NOT_YET);
-        }
         return change(tenant, present -> {
             if (present == null && tenants.all().size() >= MAX_TENANTS) {
                 throw ApiException.conflict("tenants: " + MAX_TENANTS + " (expected: fewer)");

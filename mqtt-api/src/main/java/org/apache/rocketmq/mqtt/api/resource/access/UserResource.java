@@ -15,7 +15,6 @@ import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.cluster.AccessBarrier;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
-import org.apache.rocketmq.mqtt.api.compat.UpgradeFiles;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
@@ -30,7 +29,7 @@ import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
-/** The users of {@code auth=file}. Changes go to the metadata or to {@link UpgradeFiles}. Owns the threads {@code mqtt-api-users}. */
+/** The users of {@code auth=file}. Changes go to the metadata. Owns the threads {@code mqtt-api-users}. */
 public final class UserResource {
     private static final int MAX_PASSWORD = 1_024;
 
@@ -42,7 +41,6 @@ public final class UserResource {
     private final AccessSource source;
     private final AccessStore store;
     private final AccessBarrier barrier;
-    private final UpgradeFiles upgradeFiles;
     private final Tenants tenants;
     private final UserList list;
 
@@ -77,14 +75,12 @@ public final class UserResource {
             AccessSource source,
             AccessStore store,
             AccessBarrier barrier,
-            UpgradeFiles upgradeFiles,
             Tenants tenants,
             GatewayCalls calls) {
         threads = calls.host().newPool("mqtt-api-users", 2, MAX_WAITING);
         this.source = source;
         this.store = store;
         this.barrier = barrier;
-        this.upgradeFiles = upgradeFiles;
         this.tenants = tenants;
         list = new UserList(store, () -> users().names(), calls);
     }
@@ -167,17 +163,7 @@ public final class UserResource {
         UserRequest wanted = request.body(UserRequest.class);
         String password = checked("password", wanted.password, MAX_PASSWORD);
         String name = checked("name", request.path("name"), AccessStore.MAX_NAME_LENGTH);
-        boolean isForScram = Boolean.TRUE.equals(wanted.scram);
-        return upgradeFiles.areInUse() ? putInFiles(name, password, isForScram) : put(name, password, isForScram);
-    }
-
-    /** Always with a new hash: an earlier release may not know the format of the present one. */
-    private CompletionStage<ChangedUser> putInFiles(String name, String password, boolean isForScram) {
-        String hash = Request.parse(
-                "name", name, user -> users().hashOf(user, password, isForScram, AccessStore.REVOKED), "a user name");
-        return upgradeFiles
-                .changeUser(name, hash)
-                .thenApply(done -> new ChangedUser(name, done.existed(), done.unreached()));
+        return put(name, password, Boolean.TRUE.equals(wanted.scram));
     }
 
     private CompletionStage<ChangedUser> put(String name, String password, boolean isForScram) {
@@ -201,12 +187,6 @@ public final class UserResource {
         var _ = users();
         String name = checked("name", request.path("name"), AccessStore.MAX_NAME_LENGTH);
         boolean usesFile = request.flag("useFile", false);
-        if (!usesFile && upgradeFiles.areInUse()) {
-            return upgradeFiles.changeUser(name, null).thenApply(done -> {
-                AccessResource.require(!done.isUnknown(), "user: " + name, "one of /users");
-                return new ChangedUser(name, done.existed(), done.unreached());
-            });
-        }
         return withStored(List.of(name), stored -> {
             if (usesFile) {
                 AccessResource.require(

@@ -32,7 +32,7 @@ public record Client(
         @Nullable Long behind,
         @Nullable String behindBound) {
 
-    /** @param behindBound null if {@code behind} is the estimate of an earlier release */
+    /** @param behindBound null if {@code behind} is an estimate, because the count has failed */
     public record Connection(
             String gateway,
             Instant connectedAt,

@@ -67,7 +67,7 @@ public final class ClientOperations {
 
     /**
      * @param connected null if the client is not connected to the gateway that was asked
-     * @param traffic also null from a gateway of an earlier release
+     * @param traffic null in the same case
      */
     record Details(
             @Nullable Connected connected,
@@ -159,7 +159,7 @@ public final class ClientOperations {
         return Connected.of(gateway, connection, count == null ? null : count.messages());
     }
 
-    /** A client that has just left has no count. Nor has any if an extension has created the API without the port. */
+    /** A client that has just left has no count. */
     private CompletionStage<Map<ClientId, BacklogCount>> count(List<ConnectedClients.Connection> connections) {
         List<ClientId> ids =
                 connections.stream().map(ConnectedClients.Connection::client).toList();

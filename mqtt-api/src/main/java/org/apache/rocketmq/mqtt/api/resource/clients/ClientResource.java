@@ -44,7 +44,7 @@ public record ClientResource(
      * Everything about a client.
      *
      * @param behind messages that wait for it
-     * @param behindBound null if a gateway of an earlier release has estimated a part
+     * @param behindBound null if a part is only estimated
      * @param isComplete false if more messages may wait, or its gateway does not answer
      * @param deadLetters messages that were given up for it; null if RocketMQ does not answer
      * @param traffic of its present connection
@@ -121,14 +121,13 @@ public record ClientResource(
                 .map(GroupView::count)
                 .reduce(own.behind, Count::plus)
                 .plus(running.mayLack(groupsOf(own.subscriptions)) ? Count.UNKNOWN : Count.ZERO);
-        boolean isEstimate = own.isEstimate || running.byId().values().stream().anyMatch(GroupView::isEstimate);
         return new ClientDetails(
                 own.client,
                 own.subscriptions.stream()
                         .map(each -> withGroup(each, running.byId()))
                         .toList(),
                 behind.value(),
-                isEstimate ? null : behind.bound(),
+                own.isEstimate ? null : behind.bound(),
                 !behind.isOpen() && own.unreached.isEmpty(),
                 deadLetters,
                 own.traffic,
@@ -207,11 +206,7 @@ public record ClientResource(
                     Client.Connection connection = connected.connection();
                     return CompletableFuture.completedStage(new Own(
                             Client.of(found.entry(), connection),
-                            details.subscriptions().stream()
-                                    .map(each -> ReplayFilter.isOne(each.filter()) // an earlier release has a figure
-                                            ? new Backlog.Subscription(each.filter(), each.qos(), null, null, null)
-                                            : each)
-                                    .toList(),
+                            details.subscriptions(),
                             Count.of(
                                     connection.behind(),
                                     Objects.requireNonNullElse(connection.behindBound(), Count.EXACT)),

@@ -54,7 +54,7 @@ public final class Groups {
      *
      * @param gateway reads for all members; null if none is connected
      * @param behind messages that no member has acknowledged, with the {@code unfinished} ones; null if not known
-     * @param behindBound null if {@code behind} is, or if it is the estimate of an earlier release
+     * @param behindBound null if {@code behind} is
      * @param unfinished those that members have, or get next
      * @param oldestAt when the oldest one was stored, or reached the group
      */
@@ -95,14 +95,8 @@ public final class Groups {
             return behind == null ? 0 : behind;
         }
 
-        boolean isEstimate() {
-            return behind != null && behindBound == null;
-        }
-
         Count count() {
-            return behind == null
-                    ? Count.UNKNOWN
-                    : Count.of(behind, Objects.requireNonNullElse(behindBound, Count.EXACT));
+            return behind == null || behindBound == null ? Count.UNKNOWN : Count.of(behind, behindBound);
         }
     }
 

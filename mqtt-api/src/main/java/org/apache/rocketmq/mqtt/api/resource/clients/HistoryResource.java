@@ -55,9 +55,9 @@ public final class HistoryResource {
 
     record Most(int most, @Nullable String tenant) {}
 
-    /** @param by connects or withoutDisconnect; null: from an earlier gateway, which means connects */
+    /** @param by connects or withoutDisconnect */
     record ReconnectsQuestion(
-            @Nullable String by, int most, @Nullable String tenant) {}
+            String by, int most, @Nullable String tenant) {}
 
     record ReconnectsPart(List<Reconnects> items) {}
 
@@ -283,7 +283,7 @@ public final class HistoryResource {
                 count);
     }
 
-    private static ToIntFunction<Reconnects> valueOf(@Nullable String by) {
+    private static ToIntFunction<Reconnects> valueOf(String by) {
         return WITHOUT_DISCONNECT.equals(by) ? Reconnects::withoutDisconnect : Reconnects::connects;
     }
 

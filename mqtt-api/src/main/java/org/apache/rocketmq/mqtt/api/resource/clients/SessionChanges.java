@@ -14,7 +14,6 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory.Entry;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Moves and deletes sessions. The gateway of a connected client does it, because only that one can keep the connection open
@@ -30,13 +29,13 @@ public final class SessionChanges {
 
     /**
      * @param positions by light queue
-     * @param isSkip never backwards; null from gateways of earlier releases
+     * @param isSkip never backwards
      */
     record Move(
             String client,
             Map<String, StartPoint> positions,
             long expirySeconds,
-            @Nullable Boolean isSkip) {}
+            boolean isSkip) {}
 
     record Delete(String client) {}
 
@@ -51,7 +50,7 @@ public final class SessionChanges {
             Map<QueueName, StartPoint> positions = new HashMap<>();
             request.positions.forEach((queue, to) -> positions.put(new QueueName(queue), to));
             ClientId client = new ClientId(request.client);
-            return (Boolean.TRUE.equals(request.isSkip)
+            return (request.isSkip
                             ? clients.get().skip(client, positions, request.expirySeconds)
                             : clients.get().move(client, positions, request.expirySeconds))
                     .thenApply(moved -> new Done());

@@ -31,8 +31,7 @@ public final class SessionResource {
         }
     }
 
-    /** @param operators null if only tokens are accepted */
-    public static List<Route> routes(@Nullable Operators operators) {
+    public static List<Route> routes(Operators operators) {
         return List.of(
                 Route.get("/self", Role.VIEWER, request -> CompletableFuture.completedStage(Self.of(request.caller()))),
                 Route.put(
@@ -44,10 +43,8 @@ public final class SessionResource {
                         .openTo(Route.Audience.PEOPLE));
     }
 
-    private static CompletionStage<Response> signOut(Request request, @Nullable Operators operators) {
-        CompletionStage<?> ended =
-                operators == null ? CompletableFuture.completedStage(null) : operators.signOut(secretOf(request));
-        return ended.thenApply(done -> answer(request, Credentials.noCookie()));
+    private static CompletionStage<Response> signOut(Request request, Operators operators) {
+        return operators.signOut(secretOf(request)).thenApply(done -> answer(request, Credentials.noCookie()));
     }
 
     private static String secretOf(Request request) {

@@ -18,7 +18,7 @@ export function frontTable(fronts = []) {
     { label: t('state'), cell: stateOf },
     { label: t('nav.clients'), kind: 'number', cell: ({ connections }) => number(connections) },
     { label: t('front.links'), cell: ({ links, gateways }) => html`${number(links)}<br /><small class="id">${gateways.join(', ')}</small>` },
-    { label: t('gateway.startedAt'), kind: 'wide', cell: ({ startedAt, version }) => (version ? html`${moment(startedAt)}<br /><small>${visible(version)}</small>` : t('front.earlier')) },
+    { label: t('gateway.startedAt'), kind: 'wide', cell: ({ startedAt, version }) => (version ? html`${moment(startedAt)}<br /><small>${visible(version)}</small>` : t('front.starting')) },
   ];
   if (offers('forgetFront') && fronts.some(isGone)) {
     columns.push({ label: t('actions'), cell: (front) => (isGone(front) ? html`<button @click=${() => forget(front)}>${t('front.forget')}</button>` : nothing) });

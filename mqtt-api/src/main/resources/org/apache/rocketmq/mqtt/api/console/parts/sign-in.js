@@ -55,8 +55,7 @@ export async function signIn(open, start = {}) {
   try {
     ways = await waysToSignIn();
   } catch (error) {
-    // A gateway of an earlier release knows only tokens.
-    if (![401, 404].includes(error.status)) return failed(error);
+    return failed(error);
   }
   if (start.proof) return enter(start.proof);
   return start.begins && ways.consoleUrl ? toProvider() : draw(start.problem);

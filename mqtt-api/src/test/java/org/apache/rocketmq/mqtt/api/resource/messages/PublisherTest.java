@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource.messages;
 
+import org.apache.rocketmq.mqtt.api.FakeTimetable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.api.ApiPorts;
 import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.history.TopicActivity;
@@ -61,7 +61,7 @@ final class PublisherTest {
                 PublishStore.forBackends(rocketMq, retained, DevicePorts.NONE, Host.system()),
                 rocketMq,
                 new TopicActivity(() -> 0),
-                ApiPorts.Devices.missing().delayed(),
+                new FakeTimetable(),
                 Host.system());
     }
 
@@ -157,7 +157,7 @@ final class PublisherTest {
                 PublishStore.forBackends(rocketMq, away, DevicePorts.NONE, Host.system()),
                 rocketMq,
                 new TopicActivity(() -> 0),
-                ApiPorts.Devices.missing().delayed(),
+                new FakeTimetable(),
                 Host.system());
 
         assertThat(publish(without, message("on", Qos.AT_MOST_ONCE, true))).isCompletedExceptionally();

@@ -28,7 +28,6 @@ public final class RuleText {
             Pattern.compile("(?:\\(\\?i\\))?(?:[$^|]|" + REPEATED + "|" + GROUP + ")++");
 
     private static final int MAX_EXPRESSION = 200;
-    private static final Pattern WITH_EXPRESSION = Pattern.compile("(user|client)~=");
 
     private RuleText() {}
 
@@ -40,11 +39,6 @@ public final class RuleText {
                             + " (expected: characters, classes, repetitions and simple groups; see docs/guides/authorization.md)");
         }
         return Pattern.compile(text).pattern();
-    }
-
-    /** Release 2.0.0 cannot read such rules. */
-    public static boolean mayHaveExpressions(String rules) {
-        return WITH_EXPRESSION.matcher(rules.replace("\"", "")).find();
     }
 
     public static boolean isOfMosquitto(String line) {

@@ -13,9 +13,9 @@ public interface FrontLinks {
     /**
      * One run of a front.
      *
-     * @param name its address, if it is of a release that does not tell its name
-     * @param version empty for such a front
-     * @param startedMillis by the front's clock; 0 for such a front
+     * @param name its address, until it has started and told its name
+     * @param version empty until then
+     * @param startedMillis by the front's clock; 0 until then
      */
     record FrontProcess(String name, String version, long startedMillis) {
         public boolean isNamed() {

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** What the API does differently while gateways of an earlier release may be in the cluster. */
-@NullMarked
-package org.apache.rocketmq.mqtt.api.compat;
-
-import org.jspecify.annotations.NullMarked;
