@@ -8,7 +8,6 @@ import org.apache.rocketmq.mqtt.api.ApiPorts;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogCounter;
-import org.apache.rocketmq.mqtt.common.internal.compat.ClusterFormats;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.forward.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
@@ -94,7 +93,7 @@ public final class DeviceFeatures {
         Replays replays = storage.replays();
         forwards = new StoredForwards(parts.bookmarks);
 
-        ReplyProofs replies = new ReplyProofs(new ClusterFormats(parts.gateways.nodes())::hasFormat4, parts.host);
+        ReplyProofs replies = new ReplyProofs(parts.host);
         LateChecks rights = new LateChecks(
                 new Permissions(parts.host, limits, access.authorizer(), replies, access.events(), parts.meters),
                 access.authenticator(),

@@ -7,7 +7,6 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
@@ -35,26 +34,23 @@ public final class ReplyProofs {
     /** The longest wait of the REST API, which the expiry of its requests does not tell. Also covers unequal clocks. */
     private static final long GRACE_SECONDS = 300;
 
-    private final BooleanSupplier areRequired;
     private final LongSupplier clock;
 
     /** The first one signs. The last is this process's own, which serves until the shared one is known. */
     private volatile List<SecretKeySpec> keys;
 
-    /** @param areRequired false while gateways of earlier releases deliver requests without a proof */
-    public ReplyProofs(BooleanSupplier areRequired, Host host) {
-        this(areRequired, host::millis, host.newUuid());
+    public ReplyProofs(Host host) {
+        this(host::millis, host.newUuid());
     }
 
-    ReplyProofs(BooleanSupplier areRequired, LongSupplier clock, UUID ownSecret) {
-        this.areRequired = areRequired;
+    ReplyProofs(LongSupplier clock, UUID ownSecret) {
         this.clock = clock;
         this.keys = List.of(keyOf(ownSecret.toString()));
     }
 
     /** For a gateway that shares no secret. */
     public static ReplyProofs local() {
-        return new ReplyProofs(() -> true, Host.system());
+        return new ReplyProofs(Host.system());
     }
 
     /** To be called once. */
@@ -95,7 +91,7 @@ public final class ReplyProofs {
         }
         int proof = proofAt(topic);
         if (proof < 0) {
-            return !areRequired.getAsBoolean();
+            return false;
         }
         String signed = topic.value().substring(0, proof + DEADLINE_DIGITS);
         byte[] shown = topic.value().substring(signed.length()).getBytes(StandardCharsets.UTF_8);
@@ -113,7 +109,7 @@ public final class ReplyProofs {
         String topic = answer.topic().value();
         int proof = proofAt(answer.topic());
         if (proof < 0) {
-            return isOfClient && areRequired.getAsBoolean() ? null : answer;
+            return isOfClient ? null : answer;
         }
         boolean isLate =
                 HexFormat.fromHexDigitsToLong(topic, proof, proof + DEADLINE_DIGITS) < clock.getAsLong() / 1_000;

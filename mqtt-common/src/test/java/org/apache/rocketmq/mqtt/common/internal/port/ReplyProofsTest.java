@@ -20,11 +20,10 @@ final class ReplyProofsTest {
     private static final TopicName ASKED = new TopicName("$reply/broker/producer/request");
 
     private long nowMillis = 1_800_000_000_000L;
-    private boolean areRequired = true;
     private final ReplyProofs proofs = gateway("secret");
 
     private ReplyProofs gateway(String secret) {
-        ReplyProofs created = new ReplyProofs(() -> areRequired, () -> nowMillis, UUID.randomUUID());
+        ReplyProofs created = new ReplyProofs(() -> nowMillis, UUID.randomUUID());
         created.share(secret);
         return created;
     }
@@ -95,10 +94,8 @@ final class ReplyProofsTest {
     }
 
     @Test
-    void needsNoProofWhileAnEarlierReleaseDeliversRequests() {
+    void anAnswerOfAClientNeedsAProof() {
         assertThat(proofs.isGenuine(ASKED)).isFalse();
-        areRequired = false;
-        assertThat(proofs.isGenuine(ASKED)).isTrue();
-        assertThat(proofs.removeFrom(message(ASKED, null), true)).isNotNull();
+        assertThat(proofs.removeFrom(message(ASKED, null), true)).isNull();
     }
 }
