@@ -57,7 +57,8 @@ public record GatewayReport(
     private static final String UNREACHED = "unreached";
 
     public static GatewayReport unreached(String name, String reason) {
-        return new GatewayReport(name, null, UNREACHED, reason, null, null, null, null, null, null, null, null, null, null, null, null);
+        return new GatewayReport(
+                name, null, UNREACHED, reason, null, null, null, null, null, null, null, null, null, null, null, null);
     }
 
     /** @param peerAddress host and port for other gateways; empty if there are none */

@@ -118,8 +118,7 @@ final class Resources {
     }
 
     /** To be called once. */
-    List<Route> routes(
-            Access access, People people, ChartRecorder charts, FileDifferences files, FrontWatch fronts) {
+    List<Route> routes(Access access, People people, ChartRecorder charts, FileDifferences files, FrontWatch fronts) {
         addCluster(charts, files, fronts);
         addClients();
         addMessages(ports.messages());
@@ -258,7 +257,7 @@ final class Resources {
 
     private void addPeople(People people, AuditLog audit) {
         routes.addAll(SessionResource.routes(people.operators()));
-            routes.addAll(new SignInResource(people, audit).routes());
-            routes.addAll(new OperatorResource(people).routes());
+        routes.addAll(new SignInResource(people, audit).routes());
+        routes.addAll(new OperatorResource(people).routes());
     }
 }

@@ -181,7 +181,8 @@ final class DeviceRoutesTest {
         String binary = "\"mode\":\"binary\",\"batchSize\":1,\"maxRequests\":100,";
         assertThat(saveForward("")).contains(binary);
 
-        assertThat(ctl("forwards", "bridge", "f", "mqtt://127.0.0.1:1", "out:a")).isZero();
+        assertThat(ctl("forwards", "bridge", "f", "mqtt://127.0.0.1:1", "out:a"))
+                .isZero();
         assertThat(saveForward("")).as("a bridge has no mode to keep").contains(binary);
     }
 
@@ -201,7 +202,8 @@ final class DeviceRoutesTest {
     void aRefusedFormatNamesTheModeToTake() throws Exception {
         assertThat(saveForward(",\"mode\":\"legacy\"")).contains("legacy", "expected: binary", "structured", "batched");
         assertThat(saveForward(",\"batchSize\":9")).contains("batchSize: 9 (expected: 1, or the mode batched)");
-        assertThat(ctl("forwards", "save", "f", "http://127.0.0.1:1/", "a", "--mode", "legacy")).isEqualTo(64);
+        assertThat(ctl("forwards", "save", "f", "http://127.0.0.1:1/", "a", "--mode", "legacy"))
+                .isEqualTo(64);
         assertThat(printed()).contains("binary, structured, batched");
         assertThat(gateway.send("GET", "/forwards/f", "").statusCode()).isEqualTo(404);
     }
@@ -430,8 +432,8 @@ final class DeviceRoutesTest {
                         "--secretFile",
                         secret,
                         "--mode",
-"batched",
-"--batchSize",
+                        "batched",
+                        "--batchSize",
                         "9"))
                 .isZero();
         assertThat(gateway.devices.forwards.load().toCompletableFuture().join())

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
-import org.apache.rocketmq.mqtt.common.model.Tenant;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
@@ -59,7 +59,9 @@ final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
 
     @Override
     public Rules rules(Tenant tenant) {
-        return tenant.isDefault() ? new Rules("file", "conf/acl.conf", false, List.of(OWN, OTHERS)) : new Rules("file", null, false, List.of());
+        return tenant.isDefault()
+                ? new Rules("file", "conf/acl.conf", false, List.of(OWN, OTHERS))
+                : new Rules("file", null, false, List.of());
     }
 
     @Override

@@ -121,8 +121,11 @@ final class GroupDiagnosisTest extends DeliveryQuestions {
         read(6);
         String since = "'1970-01-01T00:00:00Z'";
         Payload evidence = Payload.ofUtf8("{changes:[],changedFilters:[],changesSince:" + since
-                + ",connections:[],connectionsSince:" + since + ",omissions:{'" + queue.value() + "':'NOT_REPEATED'},moves:{},omissionsSince:" + since
-+ ",discards:{'" + queue.value() + "':'TOO_OLD'},background:{refusals:[],denials:[],steps:[],members:[],subscriptionsSince:" + since + ",isComplete:true}}");
+                + ",connections:[],connectionsSince:" + since + ",omissions:{'" + queue.value()
+                + "':'NOT_REPEATED'},moves:{},omissionsSince:" + since
+                + ",discards:{'" + queue.value()
+                + "':'TOO_OLD'},background:{refusals:[],denials:[],steps:[],members:[],subscriptionsSince:" + since
+                + ",isComplete:true}}");
         cluster.join("old")
                 .serve(Peers.Service.OPERATIONS, (node, request) -> CompletableFuture.completedStage(evidence));
 

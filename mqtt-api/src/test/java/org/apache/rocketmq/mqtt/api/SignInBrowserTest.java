@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
-import org.apache.rocketmq.mqtt.common.model.Tenant;
 import static org.apache.rocketmq.mqtt.api.SignInCluster.PASSWORD;
 import static org.apache.rocketmq.mqtt.api.SignInCluster.success;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +19,7 @@ import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.signin.ClaimMapping;
 import org.apache.rocketmq.mqtt.api.signin.Grant;
 import org.apache.rocketmq.mqtt.api.signin.SignInSettings;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -76,7 +76,8 @@ final class SignInBrowserTest {
                 "the secret: 100%",
                 URI.create(url),
                 "profile",
-                new ClaimMapping("preferred_username", "groups", Map.of("admin", new Grant(Role.ADMIN, Tenant.DEFAULT))));
+                new ClaimMapping(
+                        "preferred_username", "groups", Map.of("admin", new Grant(Role.ADMIN, Tenant.DEFAULT))));
     }
 
     @AfterAll

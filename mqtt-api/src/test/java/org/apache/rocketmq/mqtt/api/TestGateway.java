@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
-import org.apache.rocketmq.mqtt.api.access.TokenFiles;
-import org.apache.rocketmq.mqtt.api.access.Token;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -32,6 +30,8 @@ import org.apache.rocketmq.mqtt.api.access.AuditLog;
 import org.apache.rocketmq.mqtt.api.access.Bans;
 import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.access.Token;
+import org.apache.rocketmq.mqtt.api.access.TokenFiles;
 import org.apache.rocketmq.mqtt.api.access.Tokens;
 import org.apache.rocketmq.mqtt.api.history.History;
 import org.apache.rocketmq.mqtt.api.history.Refusals;
@@ -171,8 +171,8 @@ final class TestGateway implements AutoCloseable {
                         metadataProblems,
                         List.of(),
                         Map.of("mqtt_publish_in_total", 7.0),
-null,
-compatibleWith),
+                        null,
+                        compatibleWith),
                 wanted -> isDraining = wanted,
                 this::forgetBroker,
                 () -> CompletableFuture.completedStage(new Totals(2, 3, 4)),

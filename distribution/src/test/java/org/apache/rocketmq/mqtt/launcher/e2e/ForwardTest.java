@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.e2e;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -20,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -77,7 +77,9 @@ final class ForwardTest extends DeviceFixture {
     private Answer saveAs(String mode, String name, String path, String... filters) {
         String url = "http://127.0.0.1:" + receiver.getAddress().getPort() + path;
         return done(
-                "PUT", "/forwards/" + name, "{'mode':'" + mode + "','url':'" + url + "','filters':['" + String.join("','", filters) + "']}");
+                "PUT",
+                "/forwards/" + name,
+                "{'mode':'" + mode + "','url':'" + url + "','filters':['" + String.join("','", filters) + "']}");
     }
 
     private List<String> dataUpTo(String last) {
@@ -129,7 +131,9 @@ final class ForwardTest extends DeviceFixture {
         saveAs("structured", first, "/events", first + "/#");
 
         assertThat(dataUpTo("29")).isEqualTo(numbers(30));
-        assertThat(get("/forwards/" + first).body().toString()).contains("\"deadLetters\":0").doesNotContain("problem");
+        assertThat(get("/forwards/" + first).body().toString())
+                .contains("\"deadLetters\":0")
+                .doesNotContain("problem");
     }
 
     @Test

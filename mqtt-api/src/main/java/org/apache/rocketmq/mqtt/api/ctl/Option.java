@@ -54,7 +54,10 @@ record Option(String scope, String name, OptionValue value, String help) {
             of("limit", NUMBER, "most lines to show"),
             of("localPrefix", TEXT, "replaces the remote prefix in the topics here; ends with /"),
             of("maxRequests", NUMBER, "most requests on their way, 1 to 1000"),
-            of("mode", oneOf("binary", "structured", "batched"), "the content mode of CloudEvents; default: as before, or binary"),
+            of(
+                    "mode",
+                    oneOf("binary", "structured", "batched"),
+                    "the content mode of CloudEvents; default: as before, or binary"),
             of("no-queueQos0", NONE, "drops outbound messages of QoS 0 during an outage"),
             of("no-retain", NONE, "removes the RETAIN flag from the messages"),
             of("no-will", NONE, "does not publish the will of the client"),

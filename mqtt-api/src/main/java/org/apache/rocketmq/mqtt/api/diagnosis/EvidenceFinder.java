@@ -79,7 +79,9 @@ public final class EvidenceFinder {
         ClientId client = new ClientId(question.client);
         SubscriptionHistory changes = history.changesOf(question.isStored);
         Map<String, Omission> omitted = new HashMap<>();
-        omissions.find(client, question.broker, question.position, question.qos).forEach((queue, why) -> omitted.put(queue.value(), why));
+        omissions
+                .find(client, question.broker, question.position, question.qos)
+                .forEach((queue, why) -> omitted.put(queue.value(), why));
         Map<String, Move> moves = new HashMap<>();
         history.moves()
                 .find(client, question.broker, question.position)

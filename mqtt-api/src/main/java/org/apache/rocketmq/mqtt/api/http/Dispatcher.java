@@ -46,12 +46,7 @@ public final class Dispatcher {
     private final Executor threads;
 
     public Dispatcher(
-            List<Route> routes,
-            Tokens tokens,
-            Operators operators,
-            Tenants tenants,
-            AuditLog audit,
-            Executor threads) {
+            List<Route> routes, Tokens tokens, Operators operators, Tenants tenants, AuditLog audit, Executor threads) {
         this.scopes = new Scopes(tenants);
         this.router = new Router(routes);
         this.callers = new Callers(tokens, operators);

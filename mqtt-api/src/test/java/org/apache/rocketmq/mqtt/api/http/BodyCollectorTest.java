@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.http;
 
-import org.apache.rocketmq.mqtt.api.access.Operators;
-import java.time.Duration;
-import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
-import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -12,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +16,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.api.access.AuditLog;
 import org.apache.rocketmq.mqtt.api.access.Caller;
+import org.apache.rocketmq.mqtt.api.access.Operators;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.access.Tokens;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,8 +47,8 @@ final class BodyCollectorTest {
         dispatcher = new Dispatcher(
                 List.of(Route.post("/size", Role.VIEWER, request -> answer)),
                 tokens,
-new Operators(feed, InstantSource.system(), Duration.ofHours(1)),
-Tenants.none(),
+                new Operators(feed, InstantSource.system(), Duration.ofHours(1)),
+                Tenants.none(),
                 new AuditLog("one", null, InstantSource.system()),
                 Runnable::run);
         pipeline = new HttpPipeline(new ApiRoutes(dispatcher), MAX_BODIES);

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.http;
 
-import org.apache.rocketmq.mqtt.api.access.Operators;
-import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
-import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,10 +27,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.rocketmq.mqtt.api.access.AuditLog;
 import org.apache.rocketmq.mqtt.api.access.Caller;
+import org.apache.rocketmq.mqtt.api.access.Operators;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.access.Tokens;
 import org.apache.rocketmq.mqtt.api.http.HttpServer.Settings;
 import org.apache.rocketmq.mqtt.api.http.MonitoringPages.State;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.junit.jupiter.api.AfterEach;
@@ -66,9 +66,10 @@ final class HttpServerTest {
                 new Tokens(
                         folder.resolve("tokens"),
                         Map.of("api", new Caller("test", Role.ADMIN)),
-                        InstantSource.system(), feed),
-new Operators(feed, InstantSource.system(), Duration.ofHours(1)),
-Tenants.none(),
+                        InstantSource.system(),
+                        feed),
+                new Operators(feed, InstantSource.system(), Duration.ofHours(1)),
+                Tenants.none(),
                 new AuditLog("one", null, InstantSource.system()),
                 Runnable::run)));
         server = open("");

@@ -29,7 +29,8 @@ final class ClaimMappingTest {
                 "object",
                 Map.of("ops", "x"));
 
-        assertThat(new ClaimMapping("sub", claim, ROLES).grantIn(claims)).contains(new Grant(Role.OPERATOR, Tenant.DEFAULT));
+        assertThat(new ClaimMapping("sub", claim, ROLES).grantIn(claims))
+                .contains(new Grant(Role.OPERATOR, Tenant.DEFAULT));
     }
 
     @Test
@@ -44,7 +45,11 @@ final class ClaimMappingTest {
     @Test
     void readsValuesWithBlanksAndCommas() {
         assertThat(ClaimMapping.parseRoles("Domain Admins = admin, \"cn=staff,o=x\"=viewer"))
-                .contains(Map.of("Domain Admins", new Grant(Role.ADMIN, Tenant.DEFAULT), "cn=staff,o=x", new Grant(Role.VIEWER, Tenant.DEFAULT)));
+                .contains(Map.of(
+                        "Domain Admins",
+                        new Grant(Role.ADMIN, Tenant.DEFAULT),
+                        "cn=staff,o=x",
+                        new Grant(Role.VIEWER, Tenant.DEFAULT)));
         assertThat(ClaimMapping.parseRoles("\"cn=admin,o=x\"=viewer"))
                 .contains(Map.of("cn=admin,o=x", new Grant(Role.VIEWER, Tenant.DEFAULT)));
     }
@@ -76,7 +81,8 @@ final class ClaimMappingTest {
                 ClaimMapping.parseRoles("team=admin@acme, staff=viewer").orElseThrow());
 
         assertThat(mapping.grantIn(Map.of("groups", "team"))).contains(new Grant(Role.ADMIN, new Tenant("acme")));
-        assertThat(mapping.grantIn(Map.of("groups", List.of("team", "staff")))).contains(new Grant(Role.VIEWER, Tenant.DEFAULT));
+        assertThat(mapping.grantIn(Map.of("groups", List.of("team", "staff"))))
+                .contains(new Grant(Role.VIEWER, Tenant.DEFAULT));
         assertThat(ClaimMapping.parseRoles("team=admin@default")).isEmpty();
         assertThatThrownBy(() -> mapping.nameIn(Map.of("sub", "$tenant:acme/anna")))
                 .hasMessageContaining("not valid");

@@ -86,6 +86,9 @@ final class ArraySupport {
     }
 
     private static Answer refusalOfArrays(Result result) {
-        return new Answer(Kind.FAILED, "the receiver refuses arrays with status " + result.status() + REMEDY, result.answer().pause());
+        return new Answer(
+                Kind.FAILED,
+                "the receiver refuses arrays with status " + result.status() + REMEDY,
+                result.answer().pause());
     }
 }

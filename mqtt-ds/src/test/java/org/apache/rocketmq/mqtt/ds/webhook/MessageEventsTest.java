@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.webhook;
 
-import com.google.gson.JsonPrimitive;
-import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -66,7 +66,8 @@ final class MessageEventsTest {
         JsonObject event = eventOf(payload, "application/json");
 
         assertThat(event.has("data")).isFalse();
-        assertThat(Base64.getDecoder().decode(event.get("data_base64").getAsString())).isEqualTo(payload.bytes());
+        assertThat(Base64.getDecoder().decode(event.get("data_base64").getAsString()))
+                .isEqualTo(payload.bytes());
     }
 
     @ParameterizedTest

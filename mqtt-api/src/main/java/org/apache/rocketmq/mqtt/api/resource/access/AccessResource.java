@@ -102,7 +102,8 @@ public final class AccessResource {
         String secret = Token.newSecret();
         Token token = Request.parse(
                 "token", wantedName, name -> new Token(name, role, Token.hashOf(secret), wanted.expiresAt()), "a name");
-        return barrier.after(tokens.store(token)).thenApply(unreached -> new NewToken(token.name(), role, token.expiresAt(), secret, unreached));
+        return barrier.after(tokens.store(token))
+                .thenApply(unreached -> new NewToken(token.name(), role, token.expiresAt(), secret, unreached));
     }
 
     /** Each gateway keeps all tokens and operators in memory, so a tenant must not use up their room. */

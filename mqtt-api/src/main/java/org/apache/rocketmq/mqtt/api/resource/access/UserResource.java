@@ -72,11 +72,7 @@ public final class UserResource {
             List<Unreached> unreached) {}
 
     public UserResource(
-            AccessSource source,
-            AccessStore store,
-            AccessBarrier barrier,
-            Tenants tenants,
-            GatewayCalls calls) {
+            AccessSource source, AccessStore store, AccessBarrier barrier, Tenants tenants, GatewayCalls calls) {
         threads = calls.host().newPool("mqtt-api-users", 2, MAX_WAITING);
         this.source = source;
         this.store = store;

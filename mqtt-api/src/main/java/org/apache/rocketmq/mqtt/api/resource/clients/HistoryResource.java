@@ -56,8 +56,7 @@ public final class HistoryResource {
     record Most(int most, @Nullable String tenant) {}
 
     /** @param by connects or withoutDisconnect */
-    record ReconnectsQuestion(
-            String by, int most, @Nullable String tenant) {}
+    record ReconnectsQuestion(String by, int most, @Nullable String tenant) {}
 
     record ReconnectsPart(List<Reconnects> items) {}
 

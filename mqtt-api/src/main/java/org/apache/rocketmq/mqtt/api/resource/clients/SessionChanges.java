@@ -31,11 +31,7 @@ public final class SessionChanges {
      * @param positions by light queue
      * @param isSkip never backwards
      */
-    record Move(
-            String client,
-            Map<String, StartPoint> positions,
-            long expirySeconds,
-            boolean isSkip) {}
+    record Move(String client, Map<String, StartPoint> positions, long expirySeconds, boolean isSkip) {}
 
     record Delete(String client) {}
 

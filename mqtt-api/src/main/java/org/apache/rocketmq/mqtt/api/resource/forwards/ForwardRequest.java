@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource.forwards;
 
-import org.apache.rocketmq.mqtt.common.internal.state.Forward.Mode;
 import java.net.URI;
 import java.util.List;
 import java.util.Objects;
@@ -15,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.http.WebhookSecrets;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.state.Bridge;
 import org.apache.rocketmq.mqtt.common.internal.state.Forward;
+import org.apache.rocketmq.mqtt.common.internal.state.Forward.Mode;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +77,8 @@ record ForwardRequest(
         if (bearer.length() > MAX_TEXT || !WebhookSecrets.isToken(bearer)) {
             throw ApiException.invalid("token", "not valid", WebhookSecrets.TOKEN);
         }
-        return version -> new Forward(name, receiver, topics, format.batchSize, signing, bearer, version, format.mode, format.maxRequests);
+        return version -> new Forward(
+                name, receiver, topics, format.batchSize, signing, bearer, version, format.mode, format.maxRequests);
     }
 
     private LongFunction<Forward> bridge(
@@ -111,7 +112,9 @@ record ForwardRequest(
         if (mode != null) {
             return Format.defaultsOf(Request.constant(Mode.values(), mode)
                     .orElseThrow(() -> ApiException.invalidText(
-                            "mode", mode, "binary for most receivers, structured for one JSON event, or batched for arrays")));
+                            "mode",
+                            mode,
+                            "binary for most receivers, structured for one JSON event, or batched for arrays")));
         }
         return before == null || before.bridge() != null
                 ? Format.defaultsOf(Mode.BINARY)

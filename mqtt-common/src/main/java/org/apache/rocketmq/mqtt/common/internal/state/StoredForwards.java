@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.state;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
 import java.net.URI;
 import java.util.Base64;
 import java.util.Comparator;
@@ -11,12 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the forwards in the metadata: each is the name of a bookmark, whose number is its version. Any thread. */
 public record StoredForwards(Bookmarks bookmarks) {
@@ -74,11 +74,22 @@ public record StoredForwards(Bookmarks bookmarks) {
             @Nullable Bridge bridge) {
 
         static Row of(Forward forward) {
-            return new Row(forward.name(), forward.url(), forward.filters(), forward.batchSize(), forward.secret(), forward.token(), forward.version(), StoredMode.of(forward.mode()), forward.maxRequests(), forward.bridge());
+            return new Row(
+                    forward.name(),
+                    forward.url(),
+                    forward.filters(),
+                    forward.batchSize(),
+                    forward.secret(),
+                    forward.token(),
+                    forward.version(),
+                    StoredMode.of(forward.mode()),
+                    forward.maxRequests(),
+                    forward.bridge());
         }
 
         Forward forward() {
-            return new Forward(name, url, filters, batchSize, secret, token, version, mode.read(batchSize), maxRequests, bridge);
+            return new Forward(
+                    name, url, filters, batchSize, secret, token, version, mode.read(batchSize), maxRequests, bridge);
         }
     }
 
