@@ -6,9 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.common.internal.compat.Features;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -64,7 +62,6 @@ final class ClusterNode implements AutoCloseable {
     private volatile @Nullable LocalMember member;
     private volatile NodeSearch.Role role = new NodeSearch.Unknown("the names of clusterNodes are looked up");
     private volatile Meters meters;
-    private volatile Features features = new Features(Set.of());
 
     /** Why the gateway has not started although the metadata answers; null while the start waits for the members. */
     private volatile @Nullable Hindrance hindrance;
@@ -142,26 +139,12 @@ final class ClusterNode implements AutoCloseable {
                     throw StartException.unreachable(differentPartitions(found), null);
                 }
                 if (found.hasLeader()) {
-                    features = commonFeatures(found);
                     hindrance = Objects.requireNonNullElse(hindrance, new Hindrance("the gateway starts", false));
                     return;
                 }
             }
             hindrance = null;
             Launch.pause(host, PAUSE);
-        }
-    }
-
-    /** Nodes cannot be upgraded "members first", so a gateway offers only what the running members can apply. */
-    private Features commonFeatures(PartitionSurvey.Result found) {
-        try {
-            Features common = survey.commonFeatures(found);
-            if (!common.equals(Features.ALL)) {
-                LOG.warn("a member has an earlier release: for the new formats, restart this node after the upgrade");
-            }
-            return common;
-        } catch (IOException e) {
-            throw StartException.unreachable("a member does not tell its formats: " + e.getMessage(), e);
         }
     }
 
@@ -271,7 +254,6 @@ final class ClusterNode implements AutoCloseable {
 
     /** Gives the metadata of a gateway that is about to join what this node knows, and moves the member's metrics. */
     void prepare(Metadata metadata, Meters ofGateway) {
-        metadata.offerOnly(features);
         metadata.reportOn(() -> Optional.ofNullable(member).map(LocalMember::member));
         measure(ofGateway);
     }

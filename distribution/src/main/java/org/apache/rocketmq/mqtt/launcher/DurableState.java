@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.launcher.process.Launch;
 import org.apache.rocketmq.mqtt.launcher.process.StartException;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.client.RatisNetwork;
+import org.apache.rocketmq.mqtt.meta.client.lease.UpgradeGuard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,7 +94,9 @@ record DurableState(
     }
 
     static void start(Metadata metadata, MetadataChoice choice) throws IOException, InterruptedException {
-        metadata.stayCompatibleWith(choice.compatibleWith());
+        if (choice.keepsWayBack()) {
+            metadata.keepWayBack();
+        }
         metadata.onFailure(Launch::broken);
         if (!choice.isInside()) {
             Launch.step(where(choice));
@@ -104,6 +107,9 @@ record DurableState(
     private static StartException failure(Exception e, MetadataChoice choice, boolean isOpen) {
         if (e instanceof IOException fault) {
             return StartException.metadata(choice.own().directory(), fault);
+        }
+        if (e instanceof UpgradeGuard.TooOldException) {
+            return StartException.tooOld(e);
         }
         if (e instanceof InterruptedException) {
             Thread.currentThread().interrupt();

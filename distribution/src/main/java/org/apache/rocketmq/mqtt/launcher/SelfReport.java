@@ -41,7 +41,6 @@ record SelfReport(
         // An operator's drain is the reason then, and must not hide the fault.
         Stream<GatewayReport.Warning> ofHost = stage.hostProblem().filter(text -> !text.equals(now.reason())).stream()
                 .map(text -> new GatewayReport.Warning("host", text));
-        String compatibleWith = system.settings().metadata().compatibleWith();
         return new GatewayReport(
                 name,
                 null,
@@ -71,6 +70,6 @@ record SelfReport(
                 meters.totals(),
                 new GatewayReport.Connects(
                         meters.sum("mqtt_connects_waiting"), meters.sum("mqtt_connects", "result", "accepted")),
-                compatibleWith.equals("none") ? null : compatibleWith);
+                system.settings().metadata().keepsWayBack() ? "6" : null);
     }
 }

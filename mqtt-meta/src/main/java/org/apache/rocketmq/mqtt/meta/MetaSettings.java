@@ -132,49 +132,4 @@ public record MetaSettings(
             }
         }
     }
-
-    /** @deprecated use {@link Timing} */
-    @Deprecated
-    public record Terms(Duration sessionExpiry, Duration nodeLease, Duration routeGrace, long snapshotEvery) {
-
-        public static final Terms DEFAULT = of(Timing.DEFAULT);
-
-        private static Terms of(Timing timing) {
-            return new Terms(timing.sessionExpiry, timing.nodeLease, timing.routeGrace, timing.snapshotEvery);
-        }
-
-        Timing timing() {
-            return new Timing(sessionExpiry, nodeLease, routeGrace, snapshotEvery);
-        }
-    }
-
-    /** @deprecated use the constructor with a {@link Timing} */
-    @Deprecated
-    public MetaSettings(String self, List<String> members, Path directory, Terms terms, @Nullable TlsFiles tls) {
-        this(self, members, directory, terms.timing(), tls);
-    }
-
-    /** @deprecated use the constructor with a {@link Timing} */
-    @Deprecated
-    public MetaSettings(String self, List<String> members, Path directory, Terms terms) {
-        this(self, members, directory, terms.timing(), null);
-    }
-
-    /** @deprecated use {@link #timing} */
-    @Deprecated
-    public Terms terms() {
-        return Terms.of(timing);
-    }
-
-    /** @deprecated use {@link #with(Timing)} */
-    @Deprecated
-    public MetaSettings with(Terms changed) {
-        return with(changed.timing());
-    }
-
-    /** @deprecated use the constructor */
-    @Deprecated
-    public MetaSettings with(TlsFiles files) {
-        return new MetaSettings(self, members, directory, timing, files, listenHost, isOfNode);
-    }
 }

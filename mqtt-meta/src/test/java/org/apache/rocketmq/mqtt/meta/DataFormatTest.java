@@ -18,12 +18,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.Payload;
-import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
@@ -47,119 +42,72 @@ final class DataFormatTest {
     }
 
     @Test
-    void folderIsClosedToTheEarlierReleaseWhenFeaturesAreNotHeldAnyMore() throws Exception {
-        try (Metadata held = start("d44a9946")) {
-            assertThat(Feature.values()).noneMatch(held.nodes()::allSupport);
-            assertThat(held.sessions().storesSentAhead()).isFalse();
-            assertThat(retainOverHttp(held))
-                    .as("a revision, which the earlier release would not count")
-                    .isZero();
+    void folderStaysOpenToRelease220WhileTheGatewayKeepsTheWayBack() throws Exception {
+        try (Metadata held = start(true)) {
+            assertThat(Feature.values())
+                    .filteredOn(each -> !held.nodes().allSupport(each))
+                    .containsExactly(Feature.FORMAT_7);
         }
-        UUID partition = idAsTheEarlierReleaseReadsIt();
-        assertThat(directory.resolve("raft/" + partition)).isDirectory();
+        assertThat(directory.resolve("group")).content().contains("format=6");
 
-        try (Metadata free = start("none")) {
+        try (Metadata free = start(false)) {
             assertThat(Feature.values()).allMatch(free.nodes()::allSupport);
-            assertThat(free.sessions().storesSentAhead()).isTrue();
-            assertThat(retainOverHttp(free)).isPositive();
         }
-        assertThatThrownBy(this::idAsTheEarlierReleaseReadsIt).hasMessageEndingWith("needs a later release");
+        assertThat(directory.resolve("group")).content().contains("format=7");
 
-        try (Metadata tooLate = start("d44a9946")) {
+        try (Metadata tooLate = start(true)) {
             assertThat(Feature.values()).allMatch(tooLate.nodes()::allSupport);
         }
+    }
+
+    @Test
+    void folderIsClosedToTheReleaseThatKnowsNoFormats() throws Exception {
+        start(true).close();
+        assertThatThrownBy(this::idAsTheEarlierReleaseReadsIt).hasMessageEndingWith("needs a later release");
+
         MembershipAdmin.reset(separateMember());
         assertThatThrownBy(this::idAsTheEarlierReleaseReadsIt).hasMessageEndingWith("needs a later release");
     }
 
     @Test
-    void folderStaysOpenToRelease9dc8cae3WhileTheGatewayIsCompatibleWithIt() throws Exception {
-        try (Metadata held = start("9dc8cae3")) {
-            assertThat(Feature.values())
-                    .filteredOn(each -> !held.nodes().allSupport(each))
-                    .containsExactly(Feature.FLEETS, Feature.FORMAT_5, Feature.FORMAT_6);
-        }
-        assertThat(directory.resolve("group")).content().contains("format=3");
-
-        start("none").close();
-        assertThat(directory.resolve("group")).content().contains("format=6");
-
-        try (Metadata tooLate = start("9dc8cae3")) {
-            assertThat(Feature.values()).allMatch(tooLate.nodes()::allSupport);
-        }
-    }
-
-    @Test
-    void folderStaysOpenToRelease2WhileNoGatewayAsksForMore() throws Exception {
-        for (String compatibleWith : List.of("2.0.0", "3", "4")) {
-            try (Metadata held = start(compatibleWith)) {
-                assertThat(Feature.values())
-                        .filteredOn(each -> !held.nodes().allSupport(each))
-                        .containsExactly(Feature.FORMAT_5, Feature.FORMAT_6);
-                assertThat(held.sessions().storesKnownEntries()).isFalse();
-            }
-            assertThat(directory.resolve("group")).content().contains("format=4");
-        }
-    }
-
-    @Test
-    void folderKeepsFormat5WhileNoGatewayAsksForMore() throws Exception {
-        for (String compatibleWith : List.of("2.1.0", "4", "5")) {
-            try (Metadata held = start(compatibleWith)) {
-                assertThat(Feature.values())
-                        .filteredOn(each -> !held.nodes().allSupport(each))
-                        .containsExactly(Feature.FORMAT_6);
-                assertThat(held.sessions().storesKnownEntries()).isTrue();
-            }
-            assertThat(directory.resolve("group")).content().contains("format=5");
-        }
-    }
-
-    @Test
     void folderOfALaterReleaseIsRefusedWithoutAChange() throws Exception {
-        start("none").close();
+        start(false).close();
         Path file = directory.resolve("group");
-        Files.writeString(file, Files.readString(file).replace("format=6", "format=7"));
+        Files.writeString(file, Files.readString(file).replace("format=7", "format=8"));
         Map<Path, Integer> before = contents();
 
         assertThatThrownBy(() -> new MetaMember(MetaSettings.alone(directory), Host.system()))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("format 7 of a later release (expected: at most 6)");
-        assertThatThrownBy(() -> MembershipAdmin.reset(separateMember())).hasMessageContaining("format 7");
+                .hasMessageContaining("format 8 of a later release (expected: at most 7)");
+        assertThatThrownBy(() -> MembershipAdmin.reset(separateMember())).hasMessageContaining("format 8");
 
         assertThat(contents()).isEqualTo(before);
     }
 
     @Test
     void logThatAFailedStartOfTheFirstReleaseHasLeftIsMovedAway() throws Exception {
-        try (Metadata first = start("none")) {
+        try (Metadata first = start(false)) {
             assertThat(hasSession(first)).isFalse();
         }
         Path stray = Files.createDirectory(directory.resolve("raft/6d717474-6d65-4a61-8000-000000000001"));
 
-        try (Metadata second = start("none")) {
+        try (Metadata second = start(false)) {
             assertThat(hasSession(second)).isTrue();
         }
         assertThat(stray).doesNotExist();
     }
 
-    private Metadata start(String compatibleWith) throws IOException, InterruptedException {
+    private Metadata start(boolean keepsWayBack) throws IOException, InterruptedException {
         Metadata node = Metadata.embedded(MetaSettings.alone(directory), "node-1", "", new CountingMeters(), scheduler);
-        node.stayCompatibleWith(compatibleWith);
+        if (keepsWayBack) {
+            node.keepWayBack();
+        }
         node.start(Duration.ofSeconds(60));
         return node;
     }
 
     private MetaSettings separateMember() {
         return new MetaSettings("127.0.0.1:1", List.of("127.0.0.1:1"), directory, MetaSettings.Timing.DEFAULT, null);
-    }
-
-    private static long retainOverHttp(Metadata node) {
-        Message message = new Message(new TopicName("a"), Payload.ofUtf8("on"), Qos.AT_LEAST_ONCE, true, null);
-        return node.retained()
-                .put(message, new RetainedStore.Origin.Backend(System.currentTimeMillis(), false))
-                .toCompletableFuture()
-                .join();
     }
 
     private static boolean hasSession(Metadata node) {

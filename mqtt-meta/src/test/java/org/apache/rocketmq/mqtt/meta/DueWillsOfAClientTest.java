@@ -45,7 +45,7 @@ final class DueWillsOfAClientTest {
 
     @Test
     void claimNamesEachWillOfItsClientUntilItIsPublished() throws Exception {
-        try (Metadata node = start("none")) {
+        try (Metadata node = start()) {
             Granted first = claim(node, "car");
             Granted second = claim(node, "car");
             Granted third = claim(node, "car");
@@ -61,7 +61,7 @@ final class DueWillsOfAClientTest {
 
     @Test
     void waitEndsWhenTheWillIsPublishedOrDiscarded() throws Exception {
-        try (Metadata node = start("none")) {
+        try (Metadata node = start()) {
             Wills wills = (Wills) node.wills();
             Granted first = claim(node, "car");
             Granted second = claim(node, "car");
@@ -79,20 +79,8 @@ final class DueWillsOfAClientTest {
         }
     }
 
-    @Test
-    void format4StoresNoneOfThis() throws Exception {
-        try (Metadata node = start("4")) {
-            Granted first = claim(node, "car");
-            Granted second = claim(node, "car");
-
-            assertThat(overtakenBy(second).claim()).isEqualTo(first.claimed().claim());
-            assertThat(second.dueWills()).isEmpty();
-        }
-    }
-
-    private Metadata start(String compatibleWith) throws Exception {
+    private Metadata start() throws Exception {
         Metadata node = Metadata.embedded(MetaSettings.alone(directory), "node-1", "", new CountingMeters(), scheduler);
-        node.stayCompatibleWith(compatibleWith);
         node.start(Duration.ofSeconds(60));
         return node;
     }

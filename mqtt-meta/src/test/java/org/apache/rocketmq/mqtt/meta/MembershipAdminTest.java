@@ -16,7 +16,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.compat.Features;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -238,7 +237,7 @@ final class MembershipAdminTest {
 
         awaitStored(10, a, b, c);
         PartitionSurvey survey = new PartitionSurvey(List.of(a, b, c), tls, Host.system());
-        assertThat(survey.commonFeatures(survey.run())).isEqualTo(Features.ALL);
+        assertThat(survey.run().silent()).isEmpty();
         TlsFiles wrong = SecretCertificate.write(directory.resolve("wrong"), "another secret", List.of(a));
         assertThat(new PartitionSurvey(List.of(a), wrong, Host.system()).run().silent())
                 .containsExactly(a);

@@ -20,9 +20,8 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands for the new subscriptions of a stored session, and for their routes. */
 final class SubscribeCommandTest {
@@ -31,18 +30,12 @@ final class SubscribeCommandTest {
     private static final MetaSettings.Timing TIMING =
             new MetaSettings.Timing(Duration.ofDays(1), Duration.ofSeconds(10), Duration.ofMinutes(1), 100_000);
 
-    @ParameterizedTest
-    @CsvSource({"false, 1, 0, 0", "true, 0, 1, 1"})
-    void takesOneCommandUnlessEarlierReleasesMayRun(
-            boolean holdsFeatures, long subscribes, long writes, long routeAdds, @TempDir Path directory)
-            throws IOException, InterruptedException {
+    @Test
+    void takesOneCommand(@TempDir Path directory) throws IOException, InterruptedException {
         CountingMeters meters = new CountingMeters();
         MetaSettings settings = MetaSettings.alone(directory).with(TIMING);
         try (ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
                 Metadata metadata = Metadata.embedded(settings, "node-1", "", meters, scheduler)) {
-            if (holdsFeatures) {
-                metadata.holdFeatures();
-            }
             metadata.start(Embedded.PATIENCE);
             Claim claim = done(metadata.sessions().claim(new ClientId("c"), false, null))
                     .claim();
@@ -54,7 +47,7 @@ final class SubscribeCommandTest {
 
             assertThat(Stream.of("Subscribe", "WriteSession", "AddRoutes")
                             .map(kind -> meters.count("mqtt_meta_commands", "kind", kind)))
-                    .containsExactly(subscribes, writes, routeAdds);
+                    .containsExactly(1L, 0L, 0L);
             done(metadata.sessions().write(claim, List.of(new SessionChange.Unsubscribed(FILTER, new QueueName("q")))));
             done(metadata.sessions().claim(new ClientId("other"), true, null)); // waits for the routes
             assertThat(metadata.routes().mayHave(FILTER))

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
-import org.apache.rocketmq.mqtt.common.internal.compat.Features;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
@@ -41,12 +40,6 @@ public record DeviceSettings(
                 limits(checked, DeviceKeys.BACKLOG_MAX_MESSAGES, FilterLimits::ofCounts),
                 limits(checked, DeviceKeys.BACKLOG_LATEST_ONLY, FilterLimits::ofFilters),
                 limits(checked, DeviceKeys.RETAINED_MAX_AGE, FilterLimits::ofAges));
-        if (!backlogs.retainedMaxAge().isEmpty()
-                && Features.compatibleWith(checked.get(ClusterKeys.COMPATIBLE_WITH))
-                        .isBeforeFormat4()) {
-            checked.warn(
-                    checked.where(DeviceKeys.RETAINED_MAX_AGE) + ": has no effect yet (expected: compatibleWith=none)");
-        }
         return of(subscriptions, backlogs, checked.values());
     }
 

@@ -11,7 +11,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.compat.Features;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
@@ -124,7 +123,7 @@ public record Settings(
      * @param patience how long to wait for the metadata at start
      * @param nodeName of this gateway; empty: the gateway generates a name and keeps it in {@code nodeDirectory}
      * @param nodeDirectory folder of this gateway only
-     * @param compatibleWith the earlier release whose formats are used, or {@code none}
+     * @param keepsWayBack whether the cluster stays at the format of release 2.2.0
      * @param nodes empty unless the members run inside gateways of the cluster
      */
     public record MetadataChoice(
@@ -134,57 +133,17 @@ public record Settings(
             Duration patience,
             String nodeName,
             Path nodeDirectory,
-            String compatibleWith,
+            boolean keepsWayBack,
             List<List<String>> furtherGroups,
             Optional<NodeList> nodes) {
-
-        /** With one partition. */
-        public MetadataChoice(
-                List<String> members,
-                MetaSettings own,
-                Optional<TlsFiles> tls,
-                Duration patience,
-                String nodeName,
-                Path nodeDirectory,
-                String compatibleWith) {
-            this(members, own, tls, patience, nodeName, nodeDirectory, compatibleWith, List.of(), Optional.empty());
-        }
-
-        /** @param holdsFeatures whether only formats of release d44a9946 are used */
-        public MetadataChoice(
-                List<String> members,
-                MetaSettings own,
-                Optional<TlsFiles> tls,
-                Duration patience,
-                String nodeName,
-                Path nodeDirectory,
-                boolean holdsFeatures) {
-            this(members, own, tls, patience, nodeName, nodeDirectory, holdsFeatures ? "d44a9946" : "none");
-        }
-
-        /** Uses all formats that the other gateways support. */
-        public MetadataChoice(
-                List<String> members,
-                MetaSettings own,
-                Optional<TlsFiles> tls,
-                Duration patience,
-                String nodeName,
-                Path nodeDirectory) {
-            this(members, own, tls, patience, nodeName, nodeDirectory, false);
-        }
 
         /** The members of the root, and then of each further partition. */
         public List<List<String>> groups() {
             return Stream.concat(Stream.of(members), furtherGroups.stream()).toList();
         }
 
-        /** Whether only formats of a release before 2.0.0 are used. */
-        public boolean holdsFeatures() {
-            return Features.compatibleWith(compatibleWith).isBeforeFormat4();
-        }
-
         public boolean allowsFormat6() {
-            return Features.compatibleWith(compatibleWith).hasFormat6();
+            return true;
         }
 
         public boolean isInside() {
@@ -305,10 +264,6 @@ public record Settings(
             checked.missing(
                     ClusterKeys.META_MEMBERS, "the members, because of " + checked.setting(ClusterKeys.META_GROUPS));
         }
-        String release = checked.get(ClusterKeys.COMPATIBLE_WITH);
-        if (Features.compatibleWith(release).isBeforeFormat4()) {
-            checked.fault(ClusterKeys.COMPATIBLE_WITH, release, "none, 4 or 5, because of metaGroups");
-        }
     }
 
     private static MetadataChoice metadata(Validation checked, Optional<TlsFiles> tls, Optional<NodeList> nodes) {
@@ -320,7 +275,7 @@ public record Settings(
                 checked.get(ClusterKeys.META_TIMEOUT),
                 checked.get(ClusterKeys.NODE_NAME),
                 checked.resolve(checked.get(ClusterKeys.NODE_DIRECTORY)),
-                checked.get(ClusterKeys.COMPATIBLE_WITH),
+                !checked.get(ClusterKeys.COMPATIBLE_WITH).equals("none"),
                 checked.get(ClusterKeys.META_GROUPS),
                 nodes);
     }

@@ -152,12 +152,10 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser, Unary
                 text -> Optional.of(spelledAs(allowed, text)).filter(allowed::contains));
     }
 
-    /** The format of this release restricts nothing, so it is read as {@code none}. */
+    /** The format to which an upgrade can go back, or its release. */
     static Syntax<String> format() {
-        Syntax<String> earlier = oneOf("none", "5", "2.1.0", "4", "2.0.0", "3", "9dc8cae3", "2", "d44a9946");
-        return new Syntax<>(
-                "none, 2, 3, 4, 5, 6, or a release in docs/operation/upgrade.md",
-                text -> earlier.parse(text.equals("6") || text.equals("2.2.0") ? "none" : text));
+        Syntax<String> words = oneOf("none", "6", "2.2.0");
+        return new Syntax<>("none, 6 or 2.2.0; for an older format, see docs/operation/upgrade.md", words::parse);
     }
 
     /** The equal word if case is ignored, or else the text itself. */

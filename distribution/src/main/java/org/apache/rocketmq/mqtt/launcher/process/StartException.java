@@ -46,6 +46,11 @@ public final class StartException extends RuntimeException {
         return new StartException(UNREACHABLE, message, cause);
     }
 
+    /** The cluster is too old for a rolling upgrade. Like a wrong configuration, only the operator can change that. */
+    public static StartException tooOld(Exception fault) {
+        return new StartException(CONFIGURATION, String.valueOf(fault.getMessage()), fault);
+    }
+
     /** A data folder is in use or has wrong content. */
     public static StartException folder(String message, @Nullable Throwable cause) {
         return new StartException(FOLDER, message, cause);

@@ -16,7 +16,7 @@ public interface MemberLink extends AutoCloseable {
         QUERY,
         /** Like a query, but never waits behind queries. */
         ROUTES,
-        /** Answered by a member that takes itself for the leader, without asking the others. */
+        /** Answered by the member alone, without asking the others: whether it leads, or which formats it knows. */
         LEADER_CHECK
     }
 

@@ -18,7 +18,6 @@ import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
-import org.apache.rocketmq.mqtt.common.internal.compat.Features;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -41,6 +40,8 @@ import org.apache.rocketmq.mqtt.meta.client.lease.NodeLease;
 import org.apache.rocketmq.mqtt.meta.client.lease.NodeNameClaim;
 import org.apache.rocketmq.mqtt.meta.client.lease.RunEnds;
 import org.apache.rocketmq.mqtt.meta.client.lease.Transport;
+import org.apache.rocketmq.mqtt.meta.client.lease.UpgradeEnd;
+import org.apache.rocketmq.mqtt.meta.client.lease.UpgradeGuard;
 import org.apache.rocketmq.mqtt.meta.client.partitions.MetaClientDirectory;
 import org.apache.rocketmq.mqtt.meta.client.partitions.PartitionCheck;
 import org.apache.rocketmq.mqtt.meta.client.partitions.PartitionClient;
@@ -75,8 +76,8 @@ import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
-import org.apache.rocketmq.mqtt.meta.compat.EarlierMembers;
 import org.apache.rocketmq.mqtt.meta.member.MetaMember;
+import org.apache.rocketmq.mqtt.meta.state.DataFormat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,7 +94,9 @@ public final class Metadata implements AutoCloseable {
     private final @Nullable MetaMember member;
     private final Partitions partitions;
     private final NodeLease lease;
+    private final long leaseMillis;
     private final NodeNameClaim nodeName;
+    private final UpgradeEnd upgradeEnd;
 
     /** Of the root. */
     private final MetaOperations meta;
@@ -112,6 +115,7 @@ public final class Metadata implements AutoCloseable {
     private final MetaNodes nodes;
     private final Scheduler scheduler;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private volatile boolean keepsWayBack;
     private volatile Consumer<Throwable> failure = fault -> {};
     private volatile Supplier<Optional<MetaMember>> memberOfNode = Optional::empty;
 
@@ -153,14 +157,13 @@ public final class Metadata implements AutoCloseable {
                 .map(transport ->
                         new MetaClient(transport, sender, MetaClient.PATIENCE, report, meters, scheduler, host))
                 .toList();
-        long leaseMillis = timing.nodeLease().toMillis();
+        this.leaseMillis = timing.nodeLease().toMillis();
         this.lease = new NodeLease(
                 senders, node, peerAddress, leaseMillis, scheduler, this::leaseLost, this::joinedAgain, host);
         this.nodeName = new NodeNameClaim(lease, node, peerAddress, leaseMillis, host);
         this.duties = new MetaDuties(senders, lease, node, scheduler);
         this.nodes = new MetaNodes(node, lease, duties);
-        EarlierMembers earlier = new EarlierMembers(nodes);
-        nodes.listenToRevisions(earlier::clusterChanged);
+        this.upgradeEnd = new UpgradeEnd(transports, lease, scheduler);
         RunEnds runEnds = new RunEnds(senders, node, scheduler, this::isOpen);
         IntFunction<PartitionClient> connect = number -> {
             Transport transport = transports.get(number);
@@ -177,7 +180,6 @@ public final class Metadata implements AutoCloseable {
                     host);
             MetaOperations operations = new MetaOperations(
                     senders.get(number),
-                    earlier,
                     poller,
                     new RouteBarrier(transport, leaseMillis, meters, scheduler),
                     meters,
@@ -196,7 +198,7 @@ public final class Metadata implements AutoCloseable {
                             timing.routeGrace().toMillis(),
                             scheduler),
                     new MetaWillStore(operations, node, lease::incarnation, scheduler),
-                    new MetaRetainedStore(operations, node, lease, new RetainedLookups(operations::ask)));
+                    new MetaRetainedStore(operations, node, new RetainedLookups(operations::ask)));
         };
         this.partitions = new Partitions(
                 IntStream.range(0, transports.size()).mapToObj(connect).toList());
@@ -212,7 +214,7 @@ public final class Metadata implements AutoCloseable {
         this.routes = isDivided
                 ? new RoutesOfPartitions(partitions)
                 : partitions.root().routes();
-        this.sessions = new SessionsOfPartitions(partitions, mover, node, lease, scheduler);
+        this.sessions = new SessionsOfPartitions(partitions, mover, node, scheduler);
         this.retained =
                 new SharedRetainedReads(isDivided ? divided : partitions.root().retained(), scheduler::after);
         this.clients =
@@ -341,16 +343,11 @@ public final class Metadata implements AutoCloseable {
     }
 
     /**
-     * Keeps this node and its cluster from using formats that an earlier release cannot read. Call this before the
-     * start. It has no effect if the cluster already uses them.
+     * Keeps the cluster at format 6, which release 2.2.0 reads. Call this before the start. It has no effect if the
+     * cluster already uses format 7.
      */
-    public void stayCompatibleWith(String release) {
-        lease.offerOnly(Features.compatibleWith(release));
-    }
-
-    /** Keeps this node and its cluster from using formats that a member cannot apply. Call this before the start. */
-    public void offerOnly(Features ofMembers) {
-        lease.offerOnly(ofMembers);
+    public void keepWayBack() {
+        keepsWayBack = true;
     }
 
     /** Adds a member of the partition that runs in this process to {@link #status} and {@link #problems}. */
@@ -361,11 +358,6 @@ public final class Metadata implements AutoCloseable {
     /** For tests: how many routes of a partition this node holds before it asks for a summary. Call this before the start. */
     public void limitRoutes(int most) {
         partitions.all().forEach(partition -> partition.replica().limit(most));
-    }
-
-    /** {@linkplain #stayCompatibleWith Stays compatible with} release d44a9946. */
-    public void holdFeatures() {
-        stayCompatibleWith("d44a9946");
     }
 
     /** Registers a listener before the start for failures that need a restart. Any thread calls it, once or more. */
@@ -383,12 +375,22 @@ public final class Metadata implements AutoCloseable {
      * @param patience maximum time for the start of the member, and for each answer of the metadata
      * @throws org.apache.rocketmq.mqtt.common.runtime.GatewayException of category RETRY if the metadata does not
      *     answer in time, FATAL if another process uses the node name, the members belong to different partitions, or restored partitions do not fit together
+     * @throws UpgradeGuard.TooOldException if a member or a gateway is too old for a rolling upgrade
      */
     public void start(Duration patience) throws IOException, InterruptedException {
         if (member != null) {
             member.start(patience);
         }
         partitions.all().forEach(partition -> partition.transport().check());
+        List<UpgradeGuard> guards = partitions.all().stream()
+                .map(partition ->
+                        new UpgradeGuard(partition.transport(), nodes.self(), leaseMillis, patience, meta.host()))
+                .toList();
+        int format = keepsWayBack ? DataFormat.WITH_FORMAT_6 : DataFormat.NEWEST;
+        for (UpgradeGuard guard : guards) {
+            format = Math.min(format, guard.await());
+        }
+        lease.offer(format);
         if (partitions.size() > 1) {
             PartitionCheck.Found found = new PartitionCheck(partitions, patience, meta.host()).run();
             new PartitionRepair(partitions, found, inUse, divided, patience).run();
@@ -398,8 +400,14 @@ public final class Metadata implements AutoCloseable {
             partition.poller().load(patience);
         }
         nodeName.join(patience);
+        for (UpgradeGuard guard : guards) {
+            guard.confirm();
+        }
         for (PartitionClient partition : partitions.all()) {
             partition.poller().start(lease.inPartition(partition.number()).joinedAt(), patience);
+        }
+        if (format < DataFormat.NEWEST && !keepsWayBack) {
+            upgradeEnd.start();
         }
     }
 
@@ -413,6 +421,7 @@ public final class Metadata implements AutoCloseable {
 
     /** A status line for operators. */
     public String status() {
+        List<String> awaited = upgradeEnd.awaited();
         return "metadata " + (isReady() ? "ready " : "not ready ")
                 + (member == null
                         ? partitions.all().stream()
@@ -420,7 +429,8 @@ public final class Metadata implements AutoCloseable {
                                         + partition.transport().status())
                                 .collect(Collectors.joining("; "))
                         : "embedded " + member.status())
-                + memberOfNode.get().map(own -> "; own " + own.status()).orElse("");
+                + memberOfNode.get().map(own -> "; own " + own.status()).orElse("")
+                + (awaited.isEmpty() ? "" : "; the upgrade waits for the members " + awaited);
     }
 
     /** What is wrong with the members, for operators. Each text has the cause and the remedy. */
@@ -499,7 +509,7 @@ public final class Metadata implements AutoCloseable {
         return retained;
     }
 
-    /** Sets the maximum ages of retained messages for the whole cluster, as soon as its members know the command. */
+    /** Sets the maximum ages of retained messages for the whole cluster. Repeats that until the metadata has them. */
     public void limitRetained(FilterLimits maxAge) {
         CompletionStage<?> _ = partitions
                 .inEach(partition -> partition.meta().done(new Command.LimitRetained(maxAge)))
@@ -561,6 +571,7 @@ public final class Metadata implements AutoCloseable {
         if (!closed.complete(null)) {
             return;
         }
+        upgradeEnd.close();
         duties.close();
         lease.close();
         if (sweep != null) {

@@ -4,21 +4,27 @@ package org.apache.rocketmq.mqtt.meta.client;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.client.LeaderCall.Request;
 import org.apache.rocketmq.mqtt.meta.client.MemberLink.Kind;
+import org.apache.rocketmq.mqtt.meta.client.lease.MemberFormats;
 import org.apache.rocketmq.mqtt.meta.client.lease.Transport;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Answer.RouteDelta;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
+import org.apache.rocketmq.mqtt.meta.member.MemberFeatures;
 import org.apache.rocketmq.mqtt.meta.member.MemberRequest;
 import org.apache.rocketmq.mqtt.meta.member.MembershipAdmin;
 import org.apache.rocketmq.mqtt.meta.member.Replica;
@@ -67,24 +73,57 @@ final class RemoteTransport implements Transport {
         this.refresh = scheduler.every(MembershipAdmin.GATEWAY_REFRESH_MILLIS, this::askForMembers);
     }
 
-    /** Each gateway asks in each second, so the answer should not list all gateways, as that of an earlier release does. */
     private void askForMembers() {
-        CompletionStage<Answer> members = ask(Replica.MEMBERS)
-                .thenCompose(answer -> answer instanceof Answer.ClusterView
-                        ? CompletableFuture.completedStage(answer)
-                        : ask(new Query.Cluster()));
-        CompletionStage<Answer> _ = members.whenComplete((answer, fault) -> {
-            if (answer instanceof Answer.ClusterView view) {
-                lastMembers = view.members();
-                addMembers(view.members().stream()
-                        .map(Answer.Member::address)
-                        .filter(address -> address.contains(":"))
-                        .toList());
-            } else {
+        CompletionStage<List<String>> _ = findMembers().whenComplete((addresses, fault) -> {
+            if (fault != null) {
                 lastMembers = List.of();
                 LOG.debug("no answer about the members", fault);
             }
         });
+    }
+
+    /** Returns the addresses that the leader names, each of which then has a connection. */
+    private CompletionStage<List<String>> findMembers() {
+        return ask(Replica.MEMBERS).thenApply(answer -> {
+            List<Answer.Member> members = ((Answer.ClusterView) answer).members();
+            List<String> addresses = members.stream()
+                    .map(Answer.Member::address)
+                    .filter(address -> address.contains(":"))
+                    .toList();
+            lastMembers = members;
+            addMembers(addresses);
+            return addresses;
+        });
+    }
+
+    @Override
+    public CompletionStage<MemberFormats> formats() {
+        return findMembers().thenCompose(addresses -> {
+            Map<String, Integer> formats = new ConcurrentHashMap<>();
+            return Stages.all(addresses.stream()
+                            .map(address -> formatOf(address)
+                                    .thenAccept(known -> known.ifPresent(format -> formats.put(address, format))))
+                            .toList())
+                    .thenApply(all -> new MemberFormats(
+                            formats,
+                            addresses.stream()
+                                    .filter(address -> !formats.containsKey(address))
+                                    .toList()));
+        });
+    }
+
+    /** Empty if the member does not answer in time. */
+    private CompletionStage<OptionalInt> formatOf(String address) {
+        CompletableFuture<OptionalInt> format = new CompletableFuture<>();
+        scheduler.after(QUERY_MILLIS, () -> format.complete(OptionalInt.empty()));
+        CompletionStage<?> _ = Objects.requireNonNull(connections.get(address))
+                .send(Kind.LEADER_CHECK, MemberRequest.CODEC.encode(new MemberRequest.RunQuery(MemberFeatures.QUERY)))
+                .thenApply(bytes -> MemberFeatures.formatIn(MetaCodec.ANSWER.decode(bytes)))
+                .whenComplete((known, fault) -> {
+                    LOG.debug("member={} format={}", address, known, fault);
+                    format.complete(fault == null ? OptionalInt.of(known) : OptionalInt.empty());
+                });
+        return format;
     }
 
     /** Adds new members. Removed ones are kept, because they are few and may return. */

@@ -246,6 +246,12 @@ public sealed interface Command {
     /** Renews the lease of a node. Refused if the node has no lease in this incarnation; then it must join again. */
     record RenewNode(String node, long incarnation) implements Command {}
 
+    /**
+     * Adds to the features with which a run has joined. Unlike a second {@link JoinNode}, it is refused if the run has
+     * ended. Only members with format 7 know it.
+     */
+    record AddFeatures(String node, long incarnation, Set<String> features) implements Command {}
+
     /** Removes a node that stops, like a dead one. Has no effect if the node has no lease in this incarnation. */
     record LeaveNode(String node, long incarnation) implements Command {}
 

@@ -266,6 +266,7 @@ public final class MetaCodec {
             .add(57, Command.RemoveTenant.class, TEXT, TENANT, record(Result.Remaining.class, SMALL, PAYLOAD))
             .add(58, Command.PassWill.class, TEXT, CLAIM)
             .add(59, Command.RefuseGrowth.class)
+            .add(60, Command.AddFeatures.class, TEXT, I64, FEATURES)
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN), false);

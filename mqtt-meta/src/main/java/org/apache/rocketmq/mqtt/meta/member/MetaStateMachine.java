@@ -350,9 +350,6 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Member 
         if (room != null && query.equals(DiskRoom.QUERY)) {
             return room.answer();
         }
-        if (query.equals(MemberFeatures.QUERY)) {
-            return MemberFeatures.answer();
-        }
         return ofState instanceof Answer.ClusterView view
                 ? new Answer.ClusterView(members.get(), view.nodes(), view.duties())
                 : times.in(ofState);

@@ -1,19 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.member;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.rocketmq.mqtt.common.internal.compat.Features;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
 import org.apache.rocketmq.mqtt.meta.member.PartitionAdminClient.PartitionInfo;
@@ -82,17 +77,5 @@ public final class PartitionSurvey {
                         .filter(address -> !answers.containsKey(address))
                         .toList(),
                 PartitionAdminClient.present(answers));
-    }
-
-    /** The features that all voting members of a result can apply. @throws IOException if one does not answer */
-    public Features commonFeatures(Result result) throws IOException {
-        Set<Feature> common = EnumSet.allOf(Feature.class);
-        for (Map.Entry<String, PartitionInfo> each : result.partitions().entrySet()) {
-            if (each.getValue().members().contains(each.getKey())) {
-                common.retainAll(MemberFeatures.of(
-                        partitionAdmin.query(each.getKey(), each.getValue().id(), MemberFeatures.QUERY)));
-            }
-        }
-        return Features.of(common);
     }
 }

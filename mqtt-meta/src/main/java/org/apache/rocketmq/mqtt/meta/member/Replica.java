@@ -28,10 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Replica implements AutoCloseable {
 
-    /**
-     * Gets a {@link Answer.ClusterView} with only the members. No bookmark has this prefix, so a member of an earlier release
-     * answers that it has none.
-     */
+    /** Gets a {@link Answer.ClusterView} with only the members. No bookmark has this prefix. */
     public static final Query MEMBERS = new Query.LoadBookmarks("\0members");
 
     /** The member to which a replica belongs. */
@@ -188,6 +185,9 @@ public final class Replica implements AutoCloseable {
 
     /** Answers from the entries that this member has applied. */
     Answer answer(Query query) {
+        if (query.equals(MemberFeatures.QUERY)) {
+            return MemberFeatures.answer();
+        }
         Answer answer =
                 query.equals(MEMBERS) ? new Answer.ClusterView(List.of(), List.of(), Map.of()) : state().query(query);
         return owner.complete(

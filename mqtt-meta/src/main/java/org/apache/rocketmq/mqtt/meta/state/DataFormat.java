@@ -22,15 +22,31 @@ public final class DataFormat {
     /** A gateway with {@link Feature#FORMAT_5} has joined. Release 2.1.0 can read this. */
     public static final int WITH_FORMAT_5 = 5;
 
-    /** A gateway with {@link Feature#FORMAT_6} has joined. */
-    public static final int NEWEST = 6;
+    /** A gateway with {@link Feature#FORMAT_6} has joined. Release 2.2.0 can read this. */
+    public static final int WITH_FORMAT_6 = 6;
+
+    /** A gateway has offered {@link Feature#FORMAT_7}. */
+    public static final int NEWEST = 7;
 
     private DataFormat() {}
 
+    /** The features that a gateway with this format offers. */
+    public static Set<String> featuresOf(int format) {
+        return Feature.namesIn(format);
+    }
+
+    /** Whether the refusal of a join says that the gateway lacks the newest format. */
+    public static boolean isNewestMissingIn(String refusal) {
+        return refusal.contains(Feature.FORMAT_7.name());
+    }
+
     /** The format that a gateway with these features needs. */
-    static int neededFor(Set<String> features) {
-        if (features.contains(Feature.FORMAT_6.name())) {
+    public static int neededFor(Set<String> features) {
+        if (features.contains(Feature.FORMAT_7.name())) {
             return NEWEST;
+        }
+        if (features.contains(Feature.FORMAT_6.name())) {
+            return WITH_FORMAT_6;
         }
         if (features.contains(Feature.FORMAT_5.name())) {
             return WITH_FORMAT_5;

@@ -140,6 +140,7 @@ final class EntryApplier {
             case Command.JoinGroup join ->
                 bookmarks.isAsChecked(join) ? join(join.join(), sender) : PartitionBookmarks.REPLACED;
             case Command.RenewNode renew -> nodes.renew(renew.node(), renew.incarnation());
+            case Command.AddFeatures add -> nodes.addFeatures(add);
             case Command.LeaveNode leave -> nodes.leave(leave.node(), leave.incarnation());
             case Command.TakeDuty take -> nodes.takeDuty(take.duty(), new DutyRow(take.node(), take.incarnation()));
             case Command.ReleaseDuty release ->

@@ -154,6 +154,24 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
         return Result.DONE;
     }
 
+    Result addFeatures(Command.AddFeatures command) {
+        NodeRow row = get(command.node());
+        if (row == null || row.incarnation() != command.incarnation()) {
+            return new Result.Refused(
+                    "node " + command.node() + " does not live in incarnation " + command.incarnation());
+        }
+        Set<String> features = new TreeSet<>(row.features());
+        features.addAll(command.features());
+        transaction.put(
+                Table.NODES,
+                Keys.of(command.node()),
+                new NodeRow(row.incarnation(), row.renewedAt(), row.sender(), row.peerAddress(), features));
+        transaction.head.format = Math.max(transaction.head.format, DataFormat.neededFor(features));
+        useCommonFeatures(all());
+        transaction.clusterStateChanged();
+        return Result.DONE;
+    }
+
     Result leave(String node, long incarnation) {
         if (lives(node, incarnation)) {
             SortedMap<String, NodeRow> others = all();

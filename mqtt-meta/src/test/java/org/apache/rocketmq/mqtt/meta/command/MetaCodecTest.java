@@ -312,7 +312,7 @@ final class MetaCodecTest {
 
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt, 99)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("command tag: 99 (expected: 1..59)");
+                .hasMessage("command tag: 99 (expected: 1..60)");
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt + 1, 2)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("command 11 version: 2 (expected: 1..1)");

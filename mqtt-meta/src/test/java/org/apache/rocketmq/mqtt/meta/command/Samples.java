@@ -140,6 +140,7 @@ public final class Samples {
                 new Command.DiscardWill(new Claim(new ClientId("c"), 7)),
                 new Command.SetClockLag(-5),
                 new Command.RefuseGrowth(),
+                new Command.AddFeatures("n", 5, Set.of("FORMAT_7")),
                 new Command.Restored(7),
                 new Command.LimitRetained(FilterLimits.ofAges(List.of("a/b:none", "é/#:7d"))),
                 new Command.ExpireRetained(),

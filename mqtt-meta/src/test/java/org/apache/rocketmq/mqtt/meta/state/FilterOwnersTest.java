@@ -4,8 +4,6 @@ package org.apache.rocketmq.mqtt.meta.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -28,15 +26,15 @@ final class FilterOwnersTest extends StateTestBase {
 
     @Test
     void findsEachOwnerWhileTheRowsAreFilledAcrossARestart() {
-        join("n1", "5");
-        join("n2", "5");
+        join("n1", 5);
+        join("n2", 5);
         writer.claim("n1", "client", false, null);
         add("n1", many);
         add("n2", "dev/1", "dev/2", "dev/999");
         assertThat(state.isAnythingDue(writer.now)).isFalse();
 
-        join("n1", "none");
-        join("n2", "none");
+        join("n1", 6);
+        join("n2", 6);
         remove("n1", "dev/1", "dev/999"); // before and behind the progress
         add("n2", "dev/0", "dev/998");
         assertOwners();
@@ -64,9 +62,9 @@ final class FilterOwnersTest extends StateTestBase {
 
     @Test
     void aMemberWithASnapshotOfAnUnfinishedFillReachesTheSameChecksum() {
-        join("n1", "5");
+        join("n1", 5);
         add("n1", many);
-        join("n1", "none");
+        join("n1", 6);
         state.checkpoint(temp.resolve("copy"));
         try (MetaState copy = MetaState.open(temp.resolve("copy"))) {
             writer.done("leader", ROUND);
@@ -81,7 +79,7 @@ final class FilterOwnersTest extends StateTestBase {
 
     @Test
     void writesNoRowsThatAnEarlierReleaseWouldNotMaintain() throws RocksDBException {
-        join("n1", "5");
+        join("n1", 5);
         add("n1", "dev/1");
         writer.done("leader", ROUND);
 
@@ -90,7 +88,7 @@ final class FilterOwnersTest extends StateTestBase {
 
     @Test
     void theEndOfANodeLeavesNoRow() throws RocksDBException {
-        join("n1", "none");
+        join("n1", 6);
         add("n1", "dev/1");
         assertThat(TableDump.of(state, temp.resolve("before")).keySet()).anyMatch(key -> key.startsWith(ROW));
 
@@ -101,8 +99,8 @@ final class FilterOwnersTest extends StateTestBase {
 
     @Test
     void aClientIsFoundOnlyAtTheNodeOfItsLiveClaim() {
-        join("n1", "none");
-        join("n2", "none");
+        join("n1", 6);
+        join("n2", 6);
         writer.claim("n1", "c", false, null);
         writer.claim("n2", "c", false, null);
         assertThat(find(List.of(), List.of("c"))).containsExactlyInAnyOrder(RouteRow.STORED, "n2");
@@ -121,11 +119,8 @@ final class FilterOwnersTest extends StateTestBase {
                 .rows().stream().map(RouteRow::owner).toList();
     }
 
-    private void join(String node, String compatibleWith) {
-        Set<String> features = Feature.compatibleWith(compatibleWith).stream()
-                .map(Feature::name)
-                .collect(Collectors.toSet());
-        writer.done(node, new Command.JoinNode(node, 1, node + ":1", null, features));
+    private void join(String node, int format) {
+        writer.done(node, new Command.JoinNode(node, 1, node + ":1", null, Feature.namesIn(format)));
     }
 
     private void add(String node, String... filters) {

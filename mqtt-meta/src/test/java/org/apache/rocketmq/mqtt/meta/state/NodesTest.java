@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
-import org.apache.rocketmq.mqtt.common.internal.compat.Features;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -84,9 +83,9 @@ final class NodesTest extends StateTestBase {
     }
 
     @ParameterizedTest
-    @CsvSource({"none, 0", "2.1.0, 2"})
-    void aNodeThatIsNotReadyGetsNoDueWills(String compatibleWith, int ofIdleNode) {
-        Set<String> features = Features.compatibleWith(compatibleWith).names();
+    @CsvSource({"6, 0", "5, 2"})
+    void aNodeThatIsNotReadyGetsNoDueWills(int format, int ofIdleNode) {
+        Set<String> features = Feature.namesIn(format);
         for (String node : List.of("n1", "n2", "n3")) {
             writer.done(node, new Command.JoinNode(node, 2, node + ":1", null, features));
         }
@@ -100,6 +99,22 @@ final class NodesTest extends StateTestBase {
 
         assertThat(wills("n3", 2)).hasSize(ofIdleNode);
         assertThat(wills("n2", 2)).hasSize(4 - ofIdleNode);
+    }
+
+    @Test
+    void featuresAreAddedOnlyToARunThatLives() {
+        writer.done("n1", new Command.JoinNode("n1", 2, "n1:1", null, Feature.namesIn(6)));
+        writer.done("n2", new Command.JoinNode("n2", 2, "n2:1", null, Feature.namesIn(6)));
+        Claim claim = writer.claim("n1", "c", false, null).claim();
+
+        assertThat(writer.apply("n2", new Command.AddFeatures("n2", 1, Feature.namesIn(7))))
+                .isInstanceOf(Result.Refused.class);
+        writer.done("n1", new Command.AddFeatures("n1", 2, Feature.namesIn(7)));
+        assertThat(state.uses(Feature.FORMAT_7)).isFalse();
+        writer.done("n2", new Command.AddFeatures("n2", 2, Feature.namesIn(7)));
+
+        assertThat(state.uses(Feature.FORMAT_7)).isTrue();
+        writer.done("n1", new Command.WriteSession(claim, List.of()));
     }
 
     @Test

@@ -11,7 +11,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.common.internal.compat.Features;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
@@ -23,6 +22,7 @@ import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.PartitionBookmarks;
 import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.apache.rocketmq.mqtt.meta.state.DataFormat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,8 +55,8 @@ public final class NodeLease implements AutoCloseable {
     /** Identifies the current run. Differs from earlier runs unless the system clock was set back. */
     private volatile long incarnation;
 
-    /** What this node tells the others that it supports. */
-    private volatile Features features = Features.ALL;
+    /** The {@link DataFormat} whose features this node offers. */
+    private volatile int format = DataFormat.NEWEST;
 
     /** When {@link #renew} last ran. A long time since then shows that the process was suspended. */
     private volatile long ranAt;
@@ -160,9 +160,20 @@ public final class NodeLease implements AutoCloseable {
         return partitions[number];
     }
 
-    /** Joins like a node of an earlier release, unless the cluster already uses other features. All calls apply. */
-    public void offerOnly(Features offered) {
-        features = features.commonWith(offered);
+    /** To be called before the join. It has no effect if the cluster already uses a newer format. */
+    public void offer(int format) {
+        this.format = format;
+    }
+
+    /** Returns false if the present run has not joined, or has ended. */
+    CompletionStage<Boolean> offerNewestFormat() {
+        format = DataFormat.NEWEST; // first, so that a later run joins with it
+        Command add = new Command.AddFeatures(node, incarnation, DataFormat.featuresOf(DataFormat.NEWEST));
+        CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
+        for (InPartition partition : partitions) {
+            all = all.thenCombine(partition.client.send(add), (before, outcome) -> before && isDone(outcome));
+        }
+        return all;
     }
 
     /** Joins only partitions that still have these bookmarks, and otherwise tells the listener. */
@@ -175,10 +186,6 @@ public final class NodeLease implements AutoCloseable {
     public void keptBy(Consumer<Supplier<Command.RenewNode>> member) {
         member.accept(() -> new Command.RenewNode(node, incarnation));
         isKept = true;
-    }
-
-    public Features offered() {
-        return features;
     }
 
     public long incarnation() {
@@ -242,9 +249,9 @@ public final class NodeLease implements AutoCloseable {
     /** Starts a run. A process with the same node name at the address {@code gone} has stopped. */
     public CompletionStage<Outcome> join(String gone) {
         return sendJoin(gone).thenCompose(outcome -> {
-            if (!features.equals(Features.ALL) && outcome.result() instanceof Result.Refused) {
-                LOG.warn("compatibleWith has no effect, because the cluster already uses newer formats node={}", node);
-                features = features.ofNextFormat(); // one at a time, so that the way back stays as open as it is
+            if (format < DataFormat.NEWEST && lacksFormat(outcome.result())) {
+                LOG.warn("the way back has ended, because the cluster already uses a newer format node={}", node);
+                format = DataFormat.NEWEST;
                 return join(gone);
             }
             renewIfOld();
@@ -252,10 +259,16 @@ public final class NodeLease implements AutoCloseable {
         });
     }
 
+    /** The others can finish the upgrade while this node has no lease. */
+    private static boolean lacksFormat(Result join) {
+        return join instanceof Result.Refused refused && DataFormat.isNewestMissingIn(refused.why());
+    }
+
     /** The root comes last, so a node that it lists has joined all its partitions. */
     private CompletionStage<Outcome> sendJoin(String gone) {
         long run = incarnation;
-        Set<String> ofRoot = new HashSet<>(features.names());
+        Set<String> features = DataFormat.featuresOf(format);
+        Set<String> ofRoot = new HashSet<>(features);
         CompletionStage<Outcome> others = CompletableFuture.completedStage(new Outcome(Result.DONE, 0));
         for (int number = 1; number < partitions.length; number++) {
             InPartition partition = partitions[number];
@@ -263,7 +276,7 @@ public final class NodeLease implements AutoCloseable {
             others = others.thenCombine(
                     partition.run.incarnation() == run
                             ? keepWhileJoining(partition, run)
-                            : send(partition, run, joining(number, run, gone, features.names())),
+                            : send(partition, run, joining(number, run, gone, features)),
                     (before, outcome) -> isDone(before) ? outcome : before);
         }
         return others.thenCompose(outcome -> isDone(outcome)

@@ -29,7 +29,8 @@ public record NodeNameClaim(NodeLease lease, String node, String peerAddress, lo
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeNameClaim.class);
 
-    private static final long PAUSE_MILLIS = 200;
+    static final Duration PAUSE = Duration.ofMillis(200);
+
     private static final int CONNECT_MILLIS = 1_000;
 
     /** Added to two leases: a new leader waits for one lease before it considers any node dead. */
@@ -46,7 +47,7 @@ public record NodeNameClaim(NodeLease lease, String node, String peerAddress, lo
                 throw new GatewayException(Category.FATAL, "node not joined: " + refused.why());
             }
             if (outcome.result() instanceof Result.StillEnding) {
-                host.sleep(Duration.ofMillis(PAUSE_MILLIS));
+                host.sleep(PAUSE);
                 continue;
             }
             if (!(outcome.result() instanceof Result.NameTaken taken)) {
@@ -59,7 +60,7 @@ public record NodeNameClaim(NodeLease lease, String node, String peerAddress, lo
                 continue;
             }
             if (waitedFor == null) {
-                deadline = host.nanos() + TimeUnit.MILLISECONDS.toNanos(2 * leaseMillis + MARGIN_MILLIS);
+                deadline = host.nanos() + TimeUnit.MILLISECONDS.toNanos(longestLeaseMillis(leaseMillis));
             } else if (host.nanos() - deadline > 0) {
                 throw new GatewayException(
                         Category.FATAL,
@@ -74,8 +75,13 @@ public record NodeNameClaim(NodeLease lease, String node, String peerAddress, lo
                         leaseMillis);
                 waitedFor = other;
             }
-            host.sleep(Duration.ofMillis(PAUSE_MILLIS));
+            host.sleep(PAUSE);
         }
+    }
+
+    /** The time after which the lease of a process that has stopped is gone. */
+    static long longestLeaseMillis(long leaseMillis) {
+        return 2 * leaseMillis + MARGIN_MILLIS;
     }
 
     /** Whether an address belongs to this machine and certainly has no listener. Blocks for a second or two. */

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.meta.client.lease;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Answer.RouteDelta;
@@ -25,6 +26,11 @@ public interface Transport extends AutoCloseable {
     /** The members in the last answer of the leader; empty for a member in this process. */
     default List<Answer.Member> members() {
         return List.of();
+    }
+
+    /** Asks each member that the leader names. */
+    default CompletionStage<MemberFormats> formats() {
+        return CompletableFuture.completedStage(MemberFormats.NO_OTHERS);
     }
 
     /** Appends an entry to the log, one at a time. If the stage fails, the entry may still be appended. */

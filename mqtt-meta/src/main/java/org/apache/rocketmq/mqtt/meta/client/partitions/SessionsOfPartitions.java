@@ -33,7 +33,6 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
-import org.apache.rocketmq.mqtt.meta.client.lease.NodeLease;
 import org.apache.rocketmq.mqtt.meta.client.lease.Outcome;
 import org.apache.rocketmq.mqtt.meta.client.stores.MetaOperations;
 import org.apache.rocketmq.mqtt.meta.command.Answer.LateEnd;
@@ -41,7 +40,6 @@ import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.command.SessionParts;
-import org.apache.rocketmq.mqtt.meta.compat.EarlierMembers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,17 +51,12 @@ public final class SessionsOfPartitions implements Sessions {
 
     private final Partitions partitions;
     private final ClaimSender claims;
-    private final EarlierMembers members;
     private final String node;
-    private final NodeLease lease;
     private final TakenMessages taken;
     private final List<Runnable> losses = new CopyOnWriteArrayList<>();
 
-    public SessionsOfPartitions(
-            Partitions partitions, SessionMover mover, String node, NodeLease lease, Scheduler scheduler) {
-        this.lease = lease;
+    public SessionsOfPartitions(Partitions partitions, SessionMover mover, String node, Scheduler scheduler) {
         this.partitions = partitions;
-        this.members = partitions.root().meta().members();
         this.node = node;
         this.claims = new ClaimSender(partitions, mover, node, scheduler);
         this.taken = new TakenMessages(partitions.root().meta(), this::writeTaken, scheduler);
@@ -107,7 +100,7 @@ public final class SessionsOfPartitions implements Sessions {
 
     @Override
     public CompletionStage<Claimed> claimForOperator(ClaimRequest request) {
-        return canPark() ? claimed(request.client(), claims.claimForOperator(commandOf(request))) : claim(request);
+        return claimed(request.client(), claims.claimForOperator(commandOf(request)));
     }
 
     private Command.ClaimSession commandOf(ClaimRequest request) {
@@ -184,9 +177,6 @@ public final class SessionsOfPartitions implements Sessions {
 
     @Override
     public Pack newPack() {
-        if (!members.hasFormat4()) {
-            return this::writeTaken;
-        }
         ProgressPack[] packs = new ProgressPack[partitions.size()];
         return new Pack() {
             @Override
@@ -232,13 +222,11 @@ public final class SessionsOfPartitions implements Sessions {
      */
     private List<TopicFilter> routesOf(List<SessionChange> changes) {
         List<TopicFilter> filters = new ArrayList<>(1);
-        if (members.addsRoutesWithSession()) {
-            for (SessionChange change : changes) {
-                if (change instanceof SessionChange.Subscribed subscribed
-                        && !subscribed.filter().isShared()
-                        && !QueueDefinition.isPseudoFilter(subscribed.filter())) {
-                    filters.add(subscribed.filter());
-                }
+        for (SessionChange change : changes) {
+            if (change instanceof SessionChange.Subscribed subscribed
+                    && !subscribed.filter().isShared()
+                    && !QueueDefinition.isPseudoFilter(subscribed.filter())) {
+                filters.add(subscribed.filter());
             }
         }
         return filters;
@@ -250,12 +238,12 @@ public final class SessionsOfPartitions implements Sessions {
 
     @Override
     public boolean storesSentAhead() {
-        return !lease.offered().isBeforeFormat3();
+        return true;
     }
 
     @Override
     public boolean storesKnownEntries() {
-        return members.hasFormat5();
+        return true;
     }
 
     @Override
@@ -292,7 +280,7 @@ public final class SessionsOfPartitions implements Sessions {
 
     @Override
     public boolean keepsLateEnds() {
-        return members.hasFormat4();
+        return true;
     }
 
     @Override
@@ -304,17 +292,17 @@ public final class SessionsOfPartitions implements Sessions {
 
     @Override
     public boolean storesParts() {
-        return members.hasFormat4();
+        return true;
     }
 
     @Override
     public boolean keepsRoutes(Collection<TopicFilter> filters) {
-        return storesParts() && SessionParts.areNeededFor(filters);
+        return SessionParts.areNeededFor(filters);
     }
 
     @Override
     public boolean canPark() {
-        return members.canPark();
+        return true;
     }
 
     @Override
@@ -323,12 +311,7 @@ public final class SessionsOfPartitions implements Sessions {
             Command.ParkSession park = new Command.ParkSession(claim, step, seal, patience.toMillis());
             return metaOf(claim).done(isFirst && isLast ? park : new Command.ParkStep(park, isFirst, isLast));
         };
-        return taken.afterWrite(
-                        claim,
-                        () -> storesParts()
-                                ? ChangeSteps.send(last, sender)
-                                : sender.send(List.copyOf(last), true, true))
-                .thenApply(outcome -> null);
+        return taken.afterWrite(claim, () -> ChangeSteps.send(last, sender)).thenApply(outcome -> null);
     }
 
     @Override

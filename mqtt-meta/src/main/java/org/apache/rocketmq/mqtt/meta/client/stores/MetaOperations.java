@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client.stores;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -20,29 +19,20 @@ import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
-import org.apache.rocketmq.mqtt.meta.compat.EarlierMembers;
 
 /** What the stores of this package share: commands, queries, and waiting for nodes to know a route change. */
 public final class MetaOperations {
 
     private final Host host;
     private final MetaClient client;
-    private final EarlierMembers earlier;
     private final RoutePoller routePoller;
     private final RouteBarrier barrier;
     private final QuotaLog quotaLog;
     private volatile boolean closed;
 
-    public MetaOperations(
-            MetaClient client,
-            EarlierMembers earlier,
-            RoutePoller routePoller,
-            RouteBarrier barrier,
-            Meters meters,
-            Host host) {
+    public MetaOperations(MetaClient client, RoutePoller routePoller, RouteBarrier barrier, Meters meters, Host host) {
         this.host = host;
         this.client = client;
-        this.earlier = earlier;
         this.routePoller = routePoller;
         this.barrier = barrier;
         this.quotaLog = new QuotaLog(meters, host);
@@ -53,10 +43,7 @@ public final class MetaOperations {
     }
 
     public CompletionStage<Outcome> send(Command command, BooleanSupplier isWanted) {
-        Result local = earlier.resultInPlaceOf(command);
-        return local == null
-                ? client.send(earlier.translate(command), isWanted)
-                : CompletableFuture.completedStage(new Outcome(local, 0));
+        return client.send(command, isWanted);
     }
 
     /** Sends a command. A refusal fails with category REFUSED. */
@@ -99,12 +86,7 @@ public final class MetaOperations {
     }
 
     public CompletionStage<Answer> ask(Query query) {
-        return earlier.ask(query, client::ask);
-    }
-
-    /** For the few choices that no translation of a command can hide. */
-    public EarlierMembers members() {
-        return earlier;
+        return client.ask(query);
     }
 
     /** Completes when this node's replica of the routes contains the changes of a command. */

@@ -31,10 +31,7 @@ public record MetaQuotas(MetaOperations meta, MetaNodes nodes) implements Quotas
     @Override
     public boolean isCounted(QuotaKind kind, @Nullable ClientId client) {
         return isCounted(kind)
-                || (client != null
-                        && client.value().contains(Tenant.MARK)
-                        && meta.members().hasFormat4()
-                        && nodes.commonPartitions() == 1);
+                || (client != null && client.value().contains(Tenant.MARK) && nodes.commonPartitions() == 1);
     }
 
     @Override

@@ -13,7 +13,6 @@ import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.meta.client.lease.NodeLease;
 import org.apache.rocketmq.mqtt.meta.client.lease.Outcome;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
@@ -22,7 +21,7 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 
 /** Stores retained messages in the metadata. Safe for any thread. */
-public record MetaRetainedStore(MetaOperations meta, String node, NodeLease lease, RetainedLookups lookups)
+public record MetaRetainedStore(MetaOperations meta, String node, RetainedLookups lookups)
         implements RetainedStore, RetainedOrder.Store {
 
     @Override
@@ -37,10 +36,7 @@ public record MetaRetainedStore(MetaOperations meta, String node, NodeLease leas
     }
 
     public CompletionStage<Result> send(Message message, Origin origin, @Nullable Precedence precedence) {
-        // While features are held, members of an earlier release may apply the entry. They give such a message no
-        // revision.
-        Command retain = origin instanceof Origin.Backend backend
-                        && (backend.isStored() || lease.offered().isBeforeFormat3())
+        Command retain = origin instanceof Origin.Backend backend && backend.isStored()
                 ? new Command.Retain(node, message, backend.storedAtMillis(), origin, false, precedence)
                 : new Command.Retain(node, message, meta.host().millis(), origin, true, precedence);
         CompletionStage<Result> result = meta.done(retain).thenApply(Outcome::result);
@@ -71,7 +67,7 @@ public record MetaRetainedStore(MetaOperations meta, String node, NodeLease leas
 
     @Override
     public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
-        if (after == null && !filter.hasWildcard() && meta.members().hasFormat4()) {
+        if (after == null && !filter.hasWildcard()) {
             return lookups.find(filter);
         }
         return meta.ask(new Query.FindRetained(filter, after, maxBytes, true, true, asOf))

@@ -223,7 +223,7 @@ public final class MetaWillStore implements Wills {
 
     @Override
     public boolean isFencing() {
-        return meta.members().hasFormat4();
+        return true;
     }
 
     @Override
@@ -233,14 +233,6 @@ public final class MetaWillStore implements Wills {
 
     @Override
     public CompletionStage<Boolean> isDueHere(Claim claim) {
-        if (!isFencing()) { // earlier members list only the wills that the node did not get with the end of a claim
-            return meta.ask(new Query.DueWills(node, incarnation.getAsLong(), claim.epoch() - 1, 1, true))
-                    .thenCompose(answer -> ((Answer.WillPage) answer)
-                                    .wills().stream()
-                                            .anyMatch(will -> will.claim().equals(claim))
-                            ? CompletableFuture.completedStage(true)
-                            : isDueAfterTakeover(claim));
-        }
         return meta.ask(new Query.FindDueWill(node, incarnation.getAsLong(), claim.epoch()))
                 .thenApply(answer -> isStillDue(claim, (Answer.WillPage) answer));
     }

@@ -28,7 +28,6 @@ import org.apache.rocketmq.mqtt.meta.client.routes.RoutePoller;
 import org.apache.rocketmq.mqtt.meta.client.routes.RouteReplica;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Result;
-import org.apache.rocketmq.mqtt.meta.compat.EarlierMembers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -64,12 +63,7 @@ final class MetaRouteTableTest {
         RoutePoller poller = new RoutePoller(
                 log, replica, lease.inPartition(0), nodes::changed, () -> {}, fault -> {}, scheduler, Host.system());
         return new MetaOperations(
-                client,
-                new EarlierMembers(nodes),
-                poller,
-                new RouteBarrier(log, 60_000, meters, scheduler),
-                meters,
-                Host.system());
+                client, poller, new RouteBarrier(log, 60_000, meters, scheduler), meters, Host.system());
     }
 
     @AfterEach
