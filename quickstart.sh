@@ -51,14 +51,6 @@ mkdir -p "$WORK" || exit 1
 if [ -t 1 ]; then GREEN=$(printf '\033[32m') RED=$(printf '\033[31m') BOLD=$(printf '\033[1m') PLAIN=$(printf '\033[0m')
 else GREEN='' RED='' BOLD='' PLAIN=''; fi
 
-# ---- Java -----------------------------------------------------------------------------------------------------------
-
-check_java() {
-    java=${JAVA_HOME:+$JAVA_HOME/bin/}java
-    version=$("$java" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' | sed -n 1p)
-    [ "${version:-0}" -ge 25 ] || die "needs a JDK, 25 or later: $java is ${version:+version }${version:-missing} (set JAVA_HOME or PATH)"
-}
-
 # ---- gateway --------------------------------------------------------------------------------------------------------
 
 READY="ready: mqtt tcp://127.0.0.1:$PORT, admin http://127.0.0.1:$ADMIN, rocketmq 127.0.0.1:$NAMESRV"
@@ -210,7 +202,9 @@ crossings() {
 
 # ---- all of it ------------------------------------------------------------------------------------------------------
 
-check_java
+# shellcheck source=SCRIPTDIR/distribution/bin/java.sh
+. ./distribution/bin/java.sh
+find_java
 if ./build.sh --needed; then
     stop_earlier
     ./build.sh || exit 1

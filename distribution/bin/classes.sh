@@ -100,7 +100,7 @@ install_archive() {
     run_trial "$1" -XX:AOTMode=create -XX:AOTConfiguration="$TRIAL/$1.recording" -XX:AOTCache="$new" || return
     is_usable "$1" "$new" || return
     archive=$(archive_of "$1")
-    rm -f "${archive%.*.*}".*.aot "${archive%.*.*}".*.jsa # an earlier release may have left the second kind
+    rm -f "${archive%.*.*}".*.aot
     mv "$new" "$archive"
 }
 

@@ -57,7 +57,7 @@ gateway:
 members:
   # For large sites: three members in their own pods. This cannot be changed after the installation.
   separate: false
-  # Empty: image.tag. Set it only to go back to an earlier release, which must reach the gateways first.
+  # Empty: image.tag. Set it only to go back to the last release, which must reach the gateways first.
   imageTag: ""
   # An upgrade is refused while a pod with a member is not ready, unless it is this revision. The refusal names the number.
   repairRevision: 0

@@ -29,7 +29,7 @@ from servers import NAME_SERVER, ControlPlane, run, start_rocketmq, until
 
 DISTRIBUTION = Path(__file__).resolve().parents[3]
 CHART = DISTRIBUTION / "helm/rocketmq-mqtt"
-FORMER = "9dc8cae3"
+FORMER = "7b9975c0f"  # the release 2.2.0
 ISOLATED = "CHECK_IS_ISOLATED"
 BEGAN = time.monotonic()
 
@@ -41,14 +41,10 @@ def passed(text):
 class Site:
     """A namespace with the release "mqtt"."""
 
-    def __init__(self, name, kubelet, is_restricted=True):
+    def __init__(self, name, kubelet):
         self.name, self.kubelet = name, kubelet
         run("kubectl", "create", "namespace", name)
-        if is_restricted:
-            self.restrict()
-
-    def restrict(self):
-        run("kubectl", "label", "namespace", self.name, "pod-security.kubernetes.io/enforce=restricted")
+        run("kubectl", "label", "namespace", name, "pod-security.kubernetes.io/enforce=restricted")
 
     def kubectl(self, *arguments, **options):
         return run("kubectl", "-n", self.name, *arguments, **options)
@@ -199,24 +195,22 @@ def nodes(kubelet):
 
 
 def install_former(site):
-    """The manifests of the release before the chart, with a real secret."""
+    """The plain manifests of the last release, with a real secret."""
     secret = site.create_secret()
-    for name in ("meta", "gateway", "front", "service", "autoscaler", "network-policy"):
-        text = run("git", "-C", DISTRIBUTION, "show", f"{FORMER}:distribution/kubernetes/{name}.yaml")
-        site.kubectl("apply", "-f", "-", stdin=text.replace("rocketmq-mqtt:2.0.0", "rocketmq-mqtt:former"))
+    text = run("git", "-C", DISTRIBUTION, "show", f"{FORMER}:distribution/kubernetes/separate-members/mqtt.yaml")
+    site.kubectl("apply", "-f", "-", stdin=text.replace("rocketmq-mqtt:2.2.0", "rocketmq-mqtt:former"))
     site.settle(meta=3, gateway=2, front=2)
-    site.restrict()
     return secret, site.volumes()
 
 
 def adoption(kubelet):
-    site, runs = Site("adoption", kubelet, is_restricted=False), bool(kubelet.images)
+    site, runs = Site("adoption", kubelet), bool(kubelet.images)
     kept = install_former(site)
     passed("the former manifests run")
     if runs:
         site.retain("mqtt-front-0", "rocketmq-mqtt")
     before = len(kubelet.events)
-    values = ["-f", DISTRIBUTION / "helm/separate-members.yaml", "--set", "config.compatibleWith=3"]
+    values = ["-f", DISTRIBUTION / "helm/separate-members.yaml", "--set", "config.compatibleWith=6"]
     site.helm(*values, "--take-ownership", *["--force-conflicts"] * (not run("helm", "version", "--short").startswith("v3")))
     site.settle(meta=3, gateway=2, front=2)
     events = kubelet.events[before:]
@@ -230,8 +224,8 @@ def adoption(kubelet):
         passed("no new gateway started beside an old member")
         site.require_retained("mqtt-front-1", "rocketmq-mqtt")
         site.cross("mqtt-front-0", "mqtt-front-1", "rocketmq-mqtt")
-    assert "gateways first" in site.helm(*values, "--set", "image.tag=1.9.0", fails=True)
-    site.helm(*values, "--set", "image.tag=1.9.0,members.imageTag=2.0.0", "--dry-run=server")
+    assert "gateways first" in site.helm(*values, "--set", "image.tag=2.2.0", fails=True)
+    site.helm(*values, "--set", "image.tag=2.2.0,members.imageTag=3.0.0", "--dry-run=server")
     passed("the way back must begin with the gateways")
     site.remove_pods()
 
@@ -242,7 +236,7 @@ def manifests(kubelet):
     site.kubectl("apply", "-f", DISTRIBUTION / "kubernetes/three-nodes")
     site.settle(node=3)
     site.remove_pods()
-    site = Site("separate-members", kubelet, is_restricted=False)
+    site = Site("separate-members", kubelet)
     kept = install_former(site)
     site.kubectl("apply", "-f", DISTRIBUTION / "kubernetes/separate-members")
     site.settle(meta=3, gateway=2, front=2)
