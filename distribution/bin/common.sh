@@ -16,11 +16,18 @@ if [ -n "${MQTT_HOME:-}" ]; then
 else
     HOME_DIR=$INSTALL
 fi
-CONF=$HOME_DIR/conf
-# The gateway creates this folder if it writes a token of the API and there is none. That does not replace the configuration of the installation.
-if [ ! -d "$CONF" ] || { [ -f "$CONF/api-tokens" ] && [ -z "$(find "$CONF/." ! -name . ! -name 'api-tokens*' ! -name 'users*' ! -name '.users*')" ]; }; then
-    CONF=$INSTALL/conf
-fi
+# A link to nothing counts, as when a volume is not mounted: Java reports it.
+is_present() { [ -e "$1" ] || [ -L "$1" ]; }
+
+# As in the class ConfigurationFolder: other files of the home, such as certificates and users, replace no settings of the installation.
+has_own_configuration() {
+    if is_present "$HOME_DIR/conf" && ! { [ -d "$HOME_DIR/conf" ] && [ -x "$HOME_DIR/conf" ]; }; then
+        return 0 # Java reports that the folder cannot be read
+    fi
+    is_present "$HOME_DIR/conf/service.conf" || is_present "$HOME_DIR/conf/connect.conf" || is_present "$HOME_DIR/conf/meta.conf"
+}
+if has_own_configuration; then CONF=$HOME_DIR/conf; else CONF=$INSTALL/conf; fi
+export MQTT_INSTALLATION="$INSTALL"
 LOGS=$HOME_DIR/logs
 DATA=$HOME_DIR/data
 RUN=$HOME_DIR/run
@@ -30,7 +37,7 @@ esac
 
 # A file in conf/ of this home, or else of the installation.
 conf_file() {
-    if [ -f "$CONF/$1" ]; then printf '%s\n' "$CONF/$1"; else printf '%s\n' "$INSTALL/conf/$1"; fi
+    if [ -f "$HOME_DIR/conf/$1" ]; then printf '%s\n' "$HOME_DIR/conf/$1"; else printf '%s\n' "$INSTALL/conf/$1"; fi
 }
 
 pid_file() { printf '%s\n' "$RUN/$1.pid"; }

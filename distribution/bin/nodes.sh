@@ -37,7 +37,8 @@ begin_node() {
     home=$TRIAL_NODES/$node
     mkdir -p "$home/logs" || die "cannot write to $TRIAL_NODES"
     rm -f "$home/conf" "$home/ext"
-    ln -s "$CONF" "$home/conf" && ln -s "$HOME_DIR/ext" "$home/ext" || exit 1
+    if is_present "$HOME_DIR/conf"; then conf=$HOME_DIR/conf; else conf=$CONF; fi
+    ln -s "$conf" "$home/conf" && ln -s "$HOME_DIR/ext" "$home/ext" || exit 1
     (
         MQTT_SELF_ADDRESS=$(node_address)
         export MQTT_EMBEDDED_NODE="$node" MQTT_SELF_ADDRESS MQTT_NODE_NAME="node-$node" MQTT_MQTT_PORT=$((${MQTT_MQTT_PORT:-1883} + node - 1)) \

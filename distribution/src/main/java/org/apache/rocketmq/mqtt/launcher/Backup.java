@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -69,16 +70,20 @@ final class Backup {
     }
 
     private void addAll(Folders folders, HomeFiles named) throws IOException {
-        Path configuration = folders.configuration.toAbsolutePath().normalize();
-        addFolder(CONF, configuration, Integer.MAX_VALUE);
-        addFolder(EXT, folders.home.resolve("ext"), Integer.MAX_VALUE);
+        // The home has certificates and users even if the settings are those of the installation.
+        List<Path> configuration = Stream.of(folders.configuration, folders.home.resolve("conf"))
+                .map(folder -> folder.toAbsolutePath().normalize())
+                .distinct()
+                .toList();
+        addFolders(CONF, configuration, Integer.MAX_VALUE);
+        addFolders(EXT, List.of(folders.home.resolve("ext")), Integer.MAX_VALUE);
         for (Map.Entry<String, Path> each : named.files().entrySet()) {
-            if (!each.getValue().startsWith(configuration) && Files.exists(each.getValue())) {
+            if (configuration.stream().noneMatch(each.getValue()::startsWith) && Files.exists(each.getValue())) {
                 addFile(KEYS + each.getKey(), each.getValue());
                 sources.add(each.getValue());
             }
         }
-        addFolder(NODE, named.nodeDirectory(), 1);
+        addFolders(NODE, List.of(named.nodeDirectory()), 1);
         addMetadata(named.metaDirectory());
         if (named.isOfNodes() && !sources.contains(named.metaDirectory())) {
             throw new IOException(
@@ -89,19 +94,21 @@ final class Backup {
         zip.flush();
     }
 
-    private void addFolder(String prefix, Path folder, int depth) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            return;
+    /** Of files with the same name, adds that of the last folder. */
+    private void addFolders(String prefix, List<Path> folders, int depth) throws IOException {
+        Map<String, Path> byName = new TreeMap<>();
+        for (Path folder : folders.stream().filter(Files::isDirectory).toList()) {
+            try (Stream<Path> files = Files.walk(folder, depth, FileVisitOption.FOLLOW_LINKS)) {
+                files.filter(Files::isRegularFile)
+                        .forEach(each -> byName.put(folder.relativize(each).toString(), each));
+            }
+            sources.add(folder);
         }
-        try (Stream<Path> files = Files.walk(folder, depth, FileVisitOption.FOLLOW_LINKS)) {
-            for (Path each : files.filter(Files::isRegularFile).sorted().toList()) {
-                String name = folder.relativize(each).toString();
-                if (isContent(name) && !Files.isSameFile(each, file)) {
-                    addFile(prefix + name, each);
-                }
+        for (Map.Entry<String, Path> each : byName.entrySet()) {
+            if (isContent(each.getKey()) && !Files.isSameFile(each.getValue(), file)) {
+                addFile(prefix + each.getKey(), each.getValue());
             }
         }
-        sources.add(folder);
     }
 
     /** Leaves out locks, what a restore has replaced, and the copies that Kubernetes keeps in a mounted folder. */

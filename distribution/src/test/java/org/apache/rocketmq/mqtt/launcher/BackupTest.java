@@ -141,6 +141,24 @@ final class BackupTest {
     }
 
     @Test
+    void hasTheFilesOfTheHomeBesideTheSettingsOfTheInstallation() throws IOException {
+        Path installation = folder.resolve("installation");
+        write(installation, "conf/connect.conf", "maxConn=1");
+        write(installation, "conf/acl.conf", "# the sample");
+        write(home, "conf/acl.conf", "deny both");
+        write(home, "conf/tls/plant.pem", "certificate");
+        String settings = installation.resolve("conf").toString();
+        assertThat(Commands.run(new BackupMain(), "--conf", settings, "--home", home.toString(), backup.toString()))
+                .isZero();
+
+        assertThat(run(new RestoreMain(), other)).isZero();
+
+        assertThat(other.resolve("conf/connect.conf")).hasContent("maxConn=1");
+        assertThat(other.resolve("conf/acl.conf")).hasContent("deny both");
+        assertThat(other.resolve("conf/tls/plant.pem")).hasContent("certificate");
+    }
+
+    @Test
     void anotherMemberKeepsItsConfiguration() throws IOException {
         write(home, "conf/meta.conf", "selfAddress=127.0.0.1:1");
         write(home, "data/meta/raft/log", "log");

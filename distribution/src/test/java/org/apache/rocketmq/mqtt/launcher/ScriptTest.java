@@ -146,19 +146,28 @@ final class ScriptTest {
         assertThat(home.resolve("run")).isEmptyDirectory();
     }
 
-    /** The gateway has written a token of the API to the home folder, and the command passwd a user. */
     @Test
-    void configurationOfTheInstallationAppliesBesideATokenFile() throws Exception {
+    void configurationOfTheInstallationAppliesBesideOtherFilesOfTheHome() throws Exception {
         Files.writeString(home.resolve("conf/connect.conf"), "maxConn=none");
         Path other = folder.resolve("other");
-        Files.createDirectories(other.resolve("conf"));
-        Files.createFile(other.resolve("conf/api-tokens"));
+        Files.createDirectories(other.resolve("conf/tls"));
+        Files.createFile(other.resolve("conf/tls/server.pem"));
         Files.createFile(other.resolve("conf/users"));
-        Files.createFile(other.resolve("conf/.users.lock"));
 
         Outcome refused = start(Installation.GATEWAY, Map.of("MQTT_HOME", other.toString()));
 
         assertThat(refused.output()).contains("maxConn: none (expected: ");
+    }
+
+    @Test
+    void homeWithOneConfigurationFileDoesNotHideTheOthers() throws Exception {
+        Files.writeString(home.resolve("conf/connect.conf"), "maxConn=5");
+        Path other = folder.resolve("other");
+        Files.createFile(Files.createDirectories(other.resolve("conf")).resolve("service.conf"));
+
+        Outcome refused = start(Installation.GATEWAY, Map.of("MQTT_HOME", other.toString()));
+
+        assertThat(refused.output()).contains(other.resolve("conf/connect.conf") + ": missing, so the settings in ");
     }
 
     /** A script that never becomes ready replaces Java. */

@@ -22,6 +22,7 @@ public final class ConfigurationReader {
     static final Set<String> SCRIPT_VARIABLES = Stream.concat(
                     Trial.VARIABLES.stream(),
                     Stream.of(
+                            ConfigurationFolder.INSTALLATION,
                             "MQTT_HOME",
                             "MQTT_JAVA_OPTS",
                             "MQTT_META_JAVA_OPTS",
@@ -80,6 +81,10 @@ public final class ConfigurationReader {
      * @throws ConfigurationException with all faults
      */
     static Configuration read(Path directory, Path home, Map<String, String> environment) {
+        if (ConfigurationFolder.isUnusable(directory)) {
+            throw new ConfigurationException(directory + ": cannot be read (expected: a folder that the user "
+                    + System.getProperty("user.name") + " can open)");
+        }
         ConfigurationReader reader = new ConfigurationReader(home);
         for (ConfigFile file : ConfigFile.values()) {
             reader.readFile(file, directory.resolve(file.fileName()));
@@ -102,7 +107,7 @@ public final class ConfigurationReader {
     }
 
     private void readFile(ConfigFile file, Path path) {
-        if (Files.notExists(path)) {
+        if (!ConfigurationFolder.isPresent(path)) {
             return;
         }
         Optional<String> expected = FileCheck.expected(path);
@@ -200,8 +205,8 @@ public final class ConfigurationReader {
     }
 
     /**
-     * Whether a path has quotes or a comment that are not part of it. Earlier releases took them literally, so a folder
-     * with such a name may hold the data of this gateway.
+     * Whether a path has quotes or a comment that are not part of it. If a folder has that literal name, it may hold
+     * stored data of this gateway, and is used.
      */
     private boolean isDecoratedPath(Key<?> key, Origin origin, String value, String typed) {
         // A variable has no comments, and no way to escape a #.

@@ -30,6 +30,7 @@ final class Validation {
         this.directory = directory;
         this.home = home;
         this.warnings = new ArrayList<>(values.warnings());
+        faults.addAll(ConfigurationFolder.hiddenFiles(directory, environment));
     }
 
     Configuration values() {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -102,6 +103,13 @@ final class PredecessorFilesTest {
 
         assertThat(found.isSet(key)).isEqualTo(key.hasEffect());
         assertThat(found.warnings()).hasSize(key.support() == Key.Support.IGNORED ? 1 : 0);
+    }
+
+    @Test
+    void itsFilesKeepMessagesToOneClientPrivate() throws IOException {
+        assertThat(read("service.conf", "username=fleet\nclientRetryTopic=clientRetry")
+                        .get(AclKeys.PRIVATE_P2P))
+                .isTrue();
     }
 
     /** The sample files of rocketmq-mqtt have some keys in different files. */

@@ -59,8 +59,7 @@ final class ClassArchiveTest {
 
     private List<Path> archives() {
         try (Stream<Path> files = Files.list(home.resolve("run"))) {
-            return files.filter(file -> file.toString().endsWith(".aot"))
-                    .toList();
+            return files.filter(file -> file.toString().endsWith(".aot")).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
