@@ -19,8 +19,8 @@ RocketMQ opens its ports for replication on all addresses of the host; docs/inte
   --faults  all, none, or some of kill,pause,cut,slow (the default), stop,failover,read-only,full-disk,starve,empty-disk
   --front   MQTT clients connect through a front, and must not notice planned restarts and drains
   --rocketmq FOLDER       lib/ of a release of RocketMQ 5; failover needs it
-  --upgrade-from FOLDER   begin on this earlier distribution, and upgrade one process after another
-  --go-back               with that, return to the earlier one while compatibleWith is set, and then upgrade again
+  --upgrade-from FOLDER   begin on this distribution of 2.2.0, and upgrade one process after another; a front is the last
+  --go-back               with that, return to 2.2.0 while compatibleWith=6 is set, and then upgrade again
   stress    subscribers that never read and a flood of messages, without faults
   cross     compare latencies between and within gateways, without faults
   front     heap and latency of a front; restarts and scaling of gateways under 10,000 connections

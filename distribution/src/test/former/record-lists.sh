@@ -28,13 +28,6 @@ offered() {
         org.apache.rocketmq.mqtt.common.file.FormerList "org.apache.rocketmq.mqtt.$1"
 }
 
-# The commands in the indented blocks of all pages. A command may continue on the next line, or be quoted for "sh -c".
-benchmark_commands() {
-    find "$OLD"/README.md "$OLD"/docs -name '*.md' | sort | while IFS= read -r page; do
-        awk '{ if (sub(/ *\\$/, "")) printf "%s ", $0; else print }' "$page"
-    done | sed -n -e "/ sh -c '/s/'\$//" -e 's/^    .*mqtt-bench\/\([a-z]*\.sh\)/\1/p' | sed 's/  *(.*//; s/   */ /g'
-}
-
 record distribution keys.txt offered launcher.config.FormerKeysTest
 record distribution values.txt offered launcher.config.FormerValuesTest
 record distribution message-properties.txt offered launcher.FormerPropertiesTest
@@ -46,4 +39,3 @@ record mqtt-api api.txt offered api.resource.FormerApiTest
 record mqtt-api mqttctl.txt offered api.ctl.FormerCommandsTest
 record mqtt-ds events.txt offered ds.event.FormerEventsTest
 record mqtt-example arguments.txt offered example.FormerArgumentsTest
-record mqtt-bench commands.txt benchmark_commands

@@ -156,10 +156,6 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    boolean hasFeatures() {
-        return commands.programs().haveFeatures();
-    }
-
     RocketMqAdmin rocketmq() {
         return rocketmq;
     }
@@ -174,13 +170,13 @@ public final class Cluster implements AutoCloseable {
                 node, isOfFurtherGroup ? Stage.CURRENT : commands.programs().firstStage());
     }
 
-    /** Chooses what a gateway or member runs from its next start on. */
+    /** Chooses what a gateway, member or front runs from its next start on. */
     void install(Node node, Stage stage) throws IOException {
         process(node).use(commands.prepare(node, stage));
         stages.put(node, stage);
     }
 
-    /** @throws IOException if the gateway or member does not answer, or says that it is not ready */
+    /** @throws IOException if the process does not answer, or says that it is not ready */
     void requireReady(Node node) throws IOException {
         MetricsPage.text(page(node, "/readyz"));
     }

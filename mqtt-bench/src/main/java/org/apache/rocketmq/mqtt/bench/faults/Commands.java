@@ -66,17 +66,15 @@ record Commands(
                         home.resolve("logs/process.out").toFile()));
         process.environment().keySet().removeIf(name -> name.startsWith("MQTT_"));
         setEnvironment(node, process.environment());
-        // only runs with faults have links, and d44a9946 knows neither the rules nor AMQP
-        if (node.role() == Role.GATEWAY && layout.proxied() && programs.haveFeatures()) {
+        // only runs with faults have links
+        if (node.role() == Role.GATEWAY && layout.proxied()) {
             Path rules = Files.writeString(home.resolve("acl.conf"), RULES);
             process.environment().put("MQTT_ACL_FILE", rules.toString());
             process.environment().put("MQTT_AMQP_PORT", Integer.toString(layout.port(Port.AMQP)));
         }
-        if (node.role() == Role.GATEWAY && (stage != Stage.FORMER || programs.formerHoldsWillsBack())) {
-            // The checks expect each will at once, while the shipped conf/ holds those of a planned stop back.
-            process.environment().put("MQTT_DRAIN_WILL_DELAY_SECONDS", "0");
-        }
         if (node.role() == Role.GATEWAY) {
+            // The checks expect each will at once, while by default those of a planned stop are held back.
+            process.environment().put("MQTT_DRAIN_WILL_DELAY_SECONDS", "0");
             process.environment().putAll(variables);
         }
         if (node.role() == Role.GATEWAY && stage == Stage.CURRENT && layout.furtherGroups() > 0) {
@@ -85,7 +83,7 @@ record Commands(
             process.environment().put("MQTT_META_GROUPS", groups);
         }
         if (stage == Stage.COMPATIBLE) {
-            process.environment().put("MQTT_COMPATIBLE_WITH", programs.formerRelease());
+            process.environment().put("MQTT_COMPATIBLE_WITH", Programs.FORMER_FORMAT);
         }
         return process;
     }
@@ -102,9 +100,9 @@ record Commands(
         command.addAll(Programs.archiveOf(distribution.resolve("lib")));
         command.add("-Dio.netty.maxDirectMemory=0"); // the JVM counts the buffers of Netty, and limits them
         command.add("-Dmqtt.log.console=OFF");
-        command.add("-Dlogback.configurationFile=" + distribution.resolve("conf/logback.xml"));
+        command.add("-Dlogback.configurationFile=" + programs.configuration().resolve("logback.xml"));
         command.addAll(List.of("-cp", distribution.resolve("lib") + "/*", main));
-        command.addAll(List.of("--conf", distribution.resolve("conf").toString()));
+        command.addAll(List.of("--conf", programs.configuration().toString()));
         command.addAll(List.of("--home", home(node).toString()));
         command.addAll(List.of("--ready-file", home(node).resolve("ready").toString()));
         return command;

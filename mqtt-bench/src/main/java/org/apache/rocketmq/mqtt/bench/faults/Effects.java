@@ -46,8 +46,8 @@ record Effects(Cluster cluster) {
      * @return none if the fault needs a leading member or an elected master, and there is none
      */
     Optional<Effect> prepare(Fault fault) throws IOException {
-        if (fault.kind().isPlanned()) {
-            return Optional.of(ofPlanned(fault));
+        if (fault.kind().isMaintenance()) {
+            return Optional.of(ofMaintenance(fault));
         }
         Targets targets = new Targets(cluster);
         if (fault.kind().hitsLinks()) {
@@ -70,7 +70,7 @@ record Effects(Cluster cluster) {
         return node.map(one -> ofProcess(fault, one));
     }
 
-    private Effect ofPlanned(Fault fault) {
+    private Effect ofMaintenance(Fault fault) {
         Maintenance maintenance = new Maintenance(cluster);
         String name = fault.target();
         List<Node> all = cluster.layout().nodes(Role.GATEWAY);
@@ -131,13 +131,13 @@ record Effects(Cluster cluster) {
                         sleep,
                         () -> startUntilReady(node));
             case UPGRADE ->
-                new Effect(name, then(process::stop, () -> upgrade(node)), sleep, () -> startUntilReady(node));
+                new Effect(name, then(process::stop, () -> upgrade(node)), sleep, () -> startUntilUsed(node));
             case GO_BACK ->
                 new Effect(
                         name,
                         then(process::stop, () -> cluster.install(node, Stage.FORMER)),
                         sleep,
-                        () -> startUntilReady(node));
+                        () -> startUntilUsed(node));
             case CUT, SILENCE, SLOW, RESTART, DRAIN ->
                 throw new IllegalArgumentException(fault + " (expected: a fault of a process)");
         };
@@ -161,6 +161,13 @@ record Effects(Cluster cluster) {
     private void startUntilReady(Node node) throws IOException {
         start(node);
         awaitReady(node);
+    }
+
+    private void startUntilUsed(Node node) throws IOException {
+        startUntilReady(node);
+        if (cluster.layout().hasFront()) {
+            cluster.awaitLinks();
+        }
     }
 
     private void awaitReady(Node node) throws IOException {
@@ -214,6 +221,8 @@ record Effects(Cluster cluster) {
     }
 
     private void upgrade(Node node) throws IOException {
-        cluster.install(node, cluster.stage(node) == Stage.FORMER ? Stage.COMPATIBLE : Stage.CURRENT);
+        // A front stores nothing, so it needs no compatibleWith.
+        boolean keepsWayBack = cluster.stage(node) == Stage.FORMER && node.role() != Role.FRONT;
+        cluster.install(node, keepsWayBack ? Stage.COMPATIBLE : Stage.CURRENT);
     }
 }

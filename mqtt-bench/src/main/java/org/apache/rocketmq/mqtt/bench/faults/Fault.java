@@ -70,8 +70,8 @@ record Fault(int number, int atMillis, int lastsMillis, Kind kind, String target
             };
         }
 
-        /** Whether MQTT clients must notice nothing but a pause. */
-        boolean isPlanned() {
+        /** Whether it is work of {@link Maintenance}. */
+        boolean isMaintenance() {
             return this == RESTART || this == DRAIN;
         }
 
@@ -80,7 +80,7 @@ record Fault(int number, int atMillis, int lastsMillis, Kind kind, String target
         }
 
         private boolean isAlone() {
-            return changesRelease() || isPlanned();
+            return changesRelease() || isMaintenance();
         }
 
         boolean hitsLinks() {
@@ -95,6 +95,11 @@ record Fault(int number, int atMillis, int lastsMillis, Kind kind, String target
 
     Fault numbered(int newNumber) {
         return new Fault(newNumber, atMillis, lastsMillis, kind, target, delayMillis, bytesPerSecond);
+    }
+
+    /** Whether MQTT clients must notice nothing but a pause. Behind a front, that includes a gateway's change of release. */
+    boolean isPlanned(boolean behindFront) {
+        return kind.isMaintenance() || (behindFront && kind.changesRelease() && family().equals("gateway"));
     }
 
     int endMillis() {

@@ -56,7 +56,7 @@ final class FaultInjector {
                 System.err.printf("the time is over before fault %d of %d%n", fault.number(), schedule.size());
                 break;
             }
-            if (fault.kind().isPlanned()) {
+            if (fault.isPlanned(run.scene.hasFront)) {
                 Pacer.parkUntil(run.scene.calmNanos(System.nanoTime()));
                 planned.judge(fault, () -> {
                     inject(fault);

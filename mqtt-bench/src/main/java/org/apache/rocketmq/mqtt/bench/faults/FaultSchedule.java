@@ -53,6 +53,9 @@ record FaultSchedule(int gateways, int brokers, Replication replication, boolean
             at = addRestarts(faults, Kind.UPGRADE, targets(Kind.UPGRADE), at, gapMillis);
             // The gateways start again, without compatibleWith.
             at = addRestarts(faults, Kind.UPGRADE, numbered("gateway", gateways), at, gapMillis);
+            if (hasFront) {
+                at = addRestarts(faults, Kind.UPGRADE, List.of(Layout.FRONT.toString()), at, gapMillis);
+            }
         }
         while (at < millis && !choices.isEmpty()) {
             Fault fault = fault(random, faults, at, choices);
@@ -74,7 +77,7 @@ record FaultSchedule(int gateways, int brokers, Replication replication, boolean
 
     /**
      * Adds planned faults in series, since each series must wait for a calm cluster. They take no time of the schedule, which
-     * so has more faults than a run reaches.
+     * so has more faults than a run reaches. The first series follows an upgrade, which the end of the run must not cut short.
      *
      * @param planned some of {@link #PLANNED}; each series has them all
      */
@@ -82,7 +85,12 @@ record FaultSchedule(int gateways, int brokers, Replication replication, boolean
         Random random = new Random(seed);
         List<Fault> all = new ArrayList<>(others);
         int period = others.isEmpty() ? LONGEST_PLANNED_MILLIS * planned.size() : GAPS_PER_SERIES * gapMillis;
-        for (int at = 0; at < millis; at += period) {
+        int upgraded = others.stream()
+                .filter(fault -> fault.kind().changesRelease())
+                .mapToInt(Fault::atMillis)
+                .max()
+                .orElse(0);
+        for (int at = upgraded; at < millis; at += period) {
             List<String> series = new ArrayList<>(planned);
             Collections.shuffle(series, random);
             for (String name : series) {

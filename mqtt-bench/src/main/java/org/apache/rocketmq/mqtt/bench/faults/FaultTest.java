@@ -112,10 +112,6 @@ public final class FaultTest implements Scenario {
     }
 
     static Setup setup(Options options, Set<Kind> kinds) throws Options.UsageException {
-        if (options.on("front") && kinds.contains(Kind.UPGRADE)) {
-            throw new Options.UsageException(
-                    "--front: not with --upgrade-from, because its restarts are not judged as planned ones");
-        }
         Replication fixed = options.on("slaves") ? Replication.SLAVE : Replication.NONE;
         return new Setup(
                 options.number("gateways"),
@@ -207,15 +203,14 @@ public final class FaultTest implements Scenario {
         }
     }
 
-    /** The former release promises less than this one, so the reader needs to know when a finding arose. */
+    /** Tells the reader whether a finding may be one of the former release. */
     private static void describeUpgrade(FaultRun run, Report report) {
         OptionalLong end = run.scene.faults.stream()
                 .filter(one -> one.fault.kind() == Kind.UPGRADE)
                 .mapToLong(one -> run.scene.log.millis(one.healed))
                 .max();
         if (end.isPresent() && !report.ok()) {
-            report.note("the upgrade ended at " + end.getAsLong() + " ms of history.jsonl; compare earlier violations"
-                    + " with \"Differences between versions\" in docs/operation/upgrade.md");
+            report.note("the upgrade ended at " + end.getAsLong() + " ms of history.jsonl");
         }
     }
 

@@ -23,7 +23,7 @@ final class Features implements AutoCloseable {
         this.scene = run.scene;
         this.rate = options.number("feature-rate");
         this.clients = new RovingClients(scene);
-        if (rate > 0 && cluster.hasFeatures()) {
+        if (rate > 0) {
             loads.put("replay", new ReplayLoad(scene, clients, run));
             loads.put("receipts", new ReceiptLoad(scene, clients));
             loads.put("delayed", new DelayedLoad(scene, clients, cluster.apis()));

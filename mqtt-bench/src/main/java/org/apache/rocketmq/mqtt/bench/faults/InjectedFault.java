@@ -34,6 +34,10 @@ final class InjectedFault {
         return begun - to <= 0 && (healed == 0 || healed - from >= 0);
     }
 
+    boolean isPlanned() {
+        return fault.isPlanned(behindFront);
+    }
+
     /** Whether a gateway suffers, or a link to one. Links of gateways to members and brokers do not count. */
     boolean isOfGateways() {
         return fault.family().equals("gateway");

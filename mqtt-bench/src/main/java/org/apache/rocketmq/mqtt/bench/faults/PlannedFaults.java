@@ -10,7 +10,7 @@ import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.load.StayingDevices;
 
 /**
- * Judges restarts and drains behind a front. No client of the run may lose its connection, and each fault has new
+ * Judges restarts, upgrades and drains of gateways behind a front. No client of the run may lose its connection, and each fault has new
  * {@link StayingDevices}, for which no earlier fault is an excuse. Belongs to the thread of the scenario.
  */
 final class PlannedFaults {

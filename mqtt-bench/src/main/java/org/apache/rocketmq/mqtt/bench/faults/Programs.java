@@ -15,14 +15,15 @@ import java.util.regex.Pattern;
  * Where the programs of a cluster are.
  *
  * @param distribution the unpacked one
- * @param former a distribution to upgrade from
+ * @param former a distribution of 2.2.0 to upgrade from
  * @param rocketmq a folder with the jars of RocketMQ, in place of those in the distribution
  */
 record Programs(Path distribution, Optional<Path> former, Optional<Path> rocketmq) {
 
-    private static final Pattern AMQP_JAR = Pattern.compile("mqtt-amqp-(.+)\\.jar");
+    /** The value of {@code compatibleWith} that keeps the way back to {@link #former} open. */
+    static final String FORMER_FORMAT = "6";
 
-    /** What a gateway or member runs: the steps of an upgrade in docs/operation/upgrade.md. */
+    /** What a gateway, member or front runs: the steps of an upgrade in docs/operation/upgrade.md. */
     enum Stage {
         FORMER,
         /** The new release, with the key {@code compatibleWith}. */
@@ -38,33 +39,9 @@ record Programs(Path distribution, Optional<Path> former, Optional<Path> rocketm
         return stage == Stage.FORMER ? former.orElseThrow() : distribution;
     }
 
-    /** Whether all have replays, receipts, delayed messages and AMQP, which came together. */
-    boolean haveFeatures() {
-        return former.isEmpty() || formerVersion().isPresent();
-    }
-
-    /** The value of {@code compatibleWith} during an upgrade. The builds before 2.0.0 all had one version. */
-    String formerRelease() {
-        return formerVersion()
-                .map(version -> version.equals("2.0.0-SNAPSHOT") ? "9dc8cae3" : version)
-                .orElse("d44a9946");
-    }
-
-    /** Whether it is 2.0.0 or later. The {@code conf/} of earlier ones has no {@code drainWillDelaySeconds}. */
-    boolean formerHoldsWillsBack() {
-        return formerVersion()
-                .filter(version -> !version.equals("2.0.0-SNAPSHOT"))
-                .isPresent();
-    }
-
-    /** The version in the name of the AMQP module, which d44a9946 lacks. */
-    private Optional<String> formerVersion() {
-        return former.map(folder -> folder.resolve("lib").toFile().list()).stream()
-                .flatMap(Arrays::stream)
-                .map(AMQP_JAR::matcher)
-                .filter(Matcher::matches)
-                .map(jar -> jar.group(1))
-                .findFirst();
+    /** An upgrade keeps the configuration files. */
+    Path configuration() {
+        return distribution(firstStage()).resolve("conf");
     }
 
     /** The JVM option for the archive of classes that {@code bin/mqtt.sh} has written for a folder of jars, if any. */
@@ -73,9 +50,9 @@ record Programs(Path distribution, Optional<Path> former, Optional<Path> rocketm
         if (!Files.isDirectory(folder)) {
             return List.of();
         }
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, libraries.getFileName() + ".*.{jsa,aot}")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, libraries.getFileName() + ".*.aot")) {
             for (Path file : files) {
-                return List.of((file.toString().endsWith(".aot") ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + file);
+                return List.of("-XX:AOTCache=" + file);
             }
         }
         return List.of();

@@ -91,7 +91,7 @@ final class Scene {
     }
 
     private Stream<InjectedFault> unplanned() {
-        return faults.stream().filter(one -> !one.fault.kind().isPlanned());
+        return faults.stream().filter(one -> !one.isPlanned());
     }
 
     /** From when on the faults so far, which must be healed, have no consequences. */

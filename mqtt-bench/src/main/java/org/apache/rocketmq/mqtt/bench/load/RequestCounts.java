@@ -6,7 +6,6 @@ import java.util.function.ObjDoubleConsumer;
 /** The requests of gateways to brokers and to the metadata between two readings of their metrics. */
 record RequestCounts(MetricsPage before, MetricsPage after) {
     private static final String BROKER_REQUESTS = "mqtt_broker_requests_total";
-    private static final String PULLS = "mqtt_pulls_total";
     private static final String COMMANDS = "mqtt_meta_commands_total";
 
     /** Adds the figures that the server has metrics for. */
@@ -17,8 +16,6 @@ record RequestCounts(MetricsPage before, MetricsPage after) {
             put.accept("sends", growth(BROKER_REQUESTS, "send"));
             put.accept("pulls", growth(BROKER_REQUESTS, "pull"));
             put.accept("other_requests", growth(BROKER_REQUESTS, "other"));
-        } else if (after.has(PULLS)) {
-            put.accept("pulls", growth(PULLS)); // earlier releases count only these
         }
         if (after.has(COMMANDS)) {
             double sessionWrites = growth(COMMANDS, "WriteSession") + growth(COMMANDS, "WriteProgress");

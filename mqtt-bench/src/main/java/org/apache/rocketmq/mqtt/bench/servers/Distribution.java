@@ -238,7 +238,7 @@ final class Distribution {
         variables.put("MQTT_BIND_ADDRESS", HOST);
         variables.put("MQTT_MQTT_PORT", ports.get(0).toString());
         variables.put("MQTT_EXPORTER_PORT", ports.get(1).toString());
-        variables.put("MQTT_AMQP_PORT", ports.get(2).toString()); // an earlier release ignores it
+        variables.put("MQTT_AMQP_PORT", ports.get(2).toString());
         variables.put("MQTT_MAX_PENDING_CONNECTS_PER_ADDRESS", "0"); // all clients have the same address
         variables.putAll(settings);
         List<String> command = new ArrayList<>(List.of(path(Script.GATEWAY), "start", "--foreground"));

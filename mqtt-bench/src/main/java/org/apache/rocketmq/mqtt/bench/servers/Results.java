@@ -48,14 +48,11 @@ final class Results {
         /** The value of a turn with a fault. */
         static final double FAILED = Double.NaN;
 
-        /** Lines without a broker are from releases that always used the embedded one. */
         private static Measurement parse(String line) {
             String[] words = line.split(",", -1);
-            Server server = Server.valueOf(words[1]);
-            String usual = server.usesRocketMq() ? Column.EMBEDDED : "";
             return new Measurement(
                     Long.parseLong(words[0]),
-                    new Column(server, words.length > 6 ? words[6] : usual),
+                    new Column(Server.valueOf(words[1]), words[6]),
                     new Row(Workload.valueOf(words[2]), Figure.valueOf(words[3]), State.valueOf(words[4])),
                     Double.parseDouble(words[5]));
         }

@@ -63,7 +63,7 @@ record Turns(Map<String, Scenario> scenarios, Results results, Report report, in
             }
         }
         if (column.server() == Server.GATEWAY && Figure.OUT_OF_ORDER.isIn(found)) {
-            // The turn keeps its figures, since an earlier release does not promise this order.
+            // Other servers do not promise this order, so it is no fault of the turn, which keeps its figures.
             report.faultIf((long) Figure.OUT_OF_ORDER.in(found), "commands out of order: " + turn);
         }
         return found;

@@ -59,29 +59,12 @@ class CommandsTest {
     @Test
     void eachProgramStartsWithTheArchiveOfItsOwnJars(@TempDir Path work) throws IOException {
         Path run = Files.createDirectory(work.resolve("run"));
-        Path ofGateway = Files.createFile(run.resolve("lib.17.jsa"));
+        Path ofGateway = Files.createFile(run.resolve("lib.17.aot"));
         Path ofBroker = Files.createFile(run.resolve("lib-embedded.25.aot"));
 
-        assertThat(Programs.archiveOf(work.resolve("lib"))).containsExactly("-XX:SharedArchiveFile=" + ofGateway);
+        assertThat(Programs.archiveOf(work.resolve("lib"))).containsExactly("-XX:AOTCache=" + ofGateway);
         assertThat(Programs.archiveOf(work.resolve("lib-embedded"))).containsExactly("-XX:AOTCache=" + ofBroker);
         assertThat(Programs.archiveOf(work.resolve("other/lib"))).isEmpty();
-    }
-
-    @Test
-    void anUpgradeIsCompatibleWithTheReleaseThatItBeginsOn(@TempDir Path former) throws IOException {
-        Programs programs = new Programs(Path.of("/new"), Optional.of(former), Optional.empty());
-        assertThat(programs.formerRelease()).isEqualTo("d44a9946");
-
-        Files.createFile(Files.createDirectory(former.resolve("lib")).resolve("mqtt-amqp-2.0.0-SNAPSHOT.jar"));
-
-        assertThat(programs.formerRelease()).isEqualTo("9dc8cae3");
-        assertThat(programs.formerHoldsWillsBack()).isFalse();
-
-        Files.move(former.resolve("lib/mqtt-amqp-2.0.0-SNAPSHOT.jar"), former.resolve("lib/mqtt-amqp-2.0.0.jar"));
-
-        assertThat(programs.formerRelease()).isEqualTo("2.0.0");
-        assertThat(programs.formerHoldsWillsBack()).isTrue();
-        assertThat(programs.haveFeatures()).isTrue();
     }
 
     private static Commands withController(Path work) {
@@ -123,8 +106,8 @@ class CommandsTest {
         assertThat(former.command()).contains("/old/lib/*", "/old/conf");
         assertThat(former.environment()).doesNotContainKey("MQTT_COMPATIBLE_WITH");
         ProcessBuilder compatible = commands.prepare(gateway, Stage.COMPATIBLE);
-        assertThat(compatible.command()).contains("/new/lib/*", "/new/conf");
-        assertThat(compatible.environment()).containsEntry("MQTT_COMPATIBLE_WITH", "d44a9946");
+        assertThat(compatible.command()).contains("/new/lib/*", "/old/conf");
+        assertThat(compatible.environment()).containsEntry("MQTT_COMPATIBLE_WITH", "6");
         ProcessBuilder current = commands.prepare(gateway, Stage.CURRENT);
         assertThat(current.command()).isEqualTo(compatible.command());
         assertThat(current.environment()).doesNotContainKey("MQTT_COMPATIBLE_WITH");

@@ -155,6 +155,30 @@ class FaultScheduleTest {
     }
 
     @Test
+    void upgradesAFrontLastAndBeforeAnyPlannedFault() {
+        FaultSchedule schedule = new FaultSchedule(3, 2, Replication.NONE, true);
+        List<Fault> upgrade = schedule.make(7, HOUR_MILLIS, 5_000, EnumSet.of(Kind.UPGRADE, Kind.GO_BACK));
+
+        assertThat(upgrade).hasSize(6 + 6 + 9 + 1);
+        assertThat(upgrade).filteredOn(fault -> fault.family().equals("front")).containsExactly(upgrade.getLast());
+        assertThat(schedule.withPlanned(upgrade, 7, HOUR_MILLIS, 5_000, FaultSchedule.PLANNED))
+                .startsWith(upgrade.toArray(Fault[]::new))
+                .hasSizeGreaterThan(upgrade.size());
+    }
+
+    @Test
+    void onlyBehindAFrontMustClientsNotNoticeAGatewaysChangeOfRelease() {
+        List<Fault> faults = new FaultSchedule(1, 1, Replication.NONE, true)
+                .make(7, 1_000, 5_000, EnumSet.of(Kind.UPGRADE, Kind.GO_BACK));
+
+        assertThat(faults)
+                .filteredOn(fault -> fault.isPlanned(true))
+                .extracting(Fault::type)
+                .containsExactly("upgrade gateway", "go-back gateway", "upgrade gateway", "upgrade gateway");
+        assertThat(faults).noneMatch(fault -> fault.isPlanned(false));
+    }
+
+    @Test
     void aRestartOfAnUpgradeOverlapsWithNothing() {
         Fault upgrade = new Fault(1, 0, 0, Kind.UPGRADE, "meta-next", 0, 0);
         assertThat(upgrade.waitsFor(List.of())).isFalse();

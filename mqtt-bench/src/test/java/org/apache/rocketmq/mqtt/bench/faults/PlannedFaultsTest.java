@@ -97,7 +97,7 @@ final class PlannedFaultsTest {
 
     private static List<String> othersIn(List<Fault> faults) {
         return faults.stream()
-                .filter(fault -> !fault.kind().isPlanned())
+                .filter(fault -> !fault.isPlanned(true))
                 .map(Fault::toString)
                 .toList();
     }
@@ -109,7 +109,7 @@ final class PlannedFaultsTest {
         assertThat(othersIn(mixed))
                 .containsExactlyElementsOf(othersIn(schedule("--faults all --front --planned drain")))
                 .anyMatch(fault -> fault.contains("front"));
-        assertThat(mixed).filteredOn(fault -> fault.kind().isPlanned()).hasSize(16);
+        assertThat(mixed).filteredOn(fault -> fault.isPlanned(true)).hasSize(16);
         assertThat(mixed.subList(0, 4))
                 .extracting(Fault::type)
                 .containsExactlyInAnyOrder(

@@ -38,11 +38,11 @@ final class RequestCountsTest {
     }
 
     @Test
-    void hasNoFigureForRequestsThatAnEarlierReleaseDoesNotCount() {
-        new RequestCounts(MetricsPage.EMPTY, MetricsPage.parse("mqtt_pulls_total{kind=\"tail\"} 4"))
+    void hasNoFigureForRequestsThatAServerDoesNotCount() {
+        new RequestCounts(MetricsPage.EMPTY, MetricsPage.parse("mqtt_meta_commands_total{kind=\"WriteSession\"} 4"))
                 .describe(report, 2);
 
-        assertThat(report.find(SECTION, "", "pulls")).hasValue(2);
+        assertThat(report.find(SECTION, "", "session_writes")).hasValue(2);
         assertThat(report.find(SECTION, "", "sends")).isEmpty();
     }
 }

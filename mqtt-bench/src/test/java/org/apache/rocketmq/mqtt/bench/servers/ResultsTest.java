@@ -156,10 +156,10 @@ class ResultsTest {
     }
 
     @Test
-    void keepsMeasurementsWithoutABrokerApartAsThoseOfTheEmbeddedOne() throws IOException {
+    void keepsStoredMeasurementsWithAnotherBrokerApart() throws IOException {
         Files.write(
                 folder.resolve("measurements.csv"),
-                List.of("7,GATEWAY,PAIRS,MEDIAN,WARM,800.0", "7,MOQUETTE,PAIRS,MEDIAN,COLD,900.0"));
+                List.of("7,GATEWAY,PAIRS,MEDIAN,WARM,800.0," + Column.EMBEDDED, "7,MOQUETTE,PAIRS,MEDIAN,COLD,900.0,"));
         results = new Results(folder);
         measure(new Row(Workload.PAIRS, Figure.MEDIAN, State.WARM), GATEWAY, 1_000);
         assertThat(Table.of(results).lines())
