@@ -5,6 +5,8 @@ import static org.apache.rocketmq.mqtt.launcher.e2e.FormerMqtt5Writer.SHOWN;
 import static org.apache.rocketmq.mqtt.launcher.e2e.PacketClient.properties;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -31,7 +33,7 @@ import org.springframework.util.FileSystemUtils;
 /**
  * Opens metadata and messages that an earlier build stored, and delivers all waiting messages. The earlier gateway was
  * killed while clients were connected. {@link FormerDataWriter}, {@link FormerMqtt5Writer},
- * {@link FormerFleetWriter} and {@link FormerFormat5Writer} created the data.
+ * {@link FormerFleetWriter}, {@link FormerFormat5Writer} and {@link FormerFormat6Writer} created the data.
  */
 final class FormerDataTest {
 
@@ -77,15 +79,59 @@ final class FormerDataTest {
     @Test
     void opensAllDataOf10e85994(@TempDir Path home) throws Exception {
         FormerFolder.unpack("/former/data-of-10e85994.zip", home);
-        openFormat5(home, "none");
-        assertThat(home.resolve("data/meta/group")).content().contains("format=" + DataFormat.NEWEST);
+        openFormat5(home, gateway -> {});
+        assertFormat(home, DataFormat.NEWEST);
     }
 
     @Test
-    void restoresABackupOf10e85994AndKeepsItsFormat(@TempDir Path home) throws Exception {
+    void restoresABackupOf10e85994ToTheFormatOf7b9975c0(@TempDir Path home) throws Exception {
         restore("/former/data-of-10e85994.zip", home);
-        openFormat5(home, "5");
-        assertThat(home.resolve("data/meta/group")).content().contains("format=5");
+        setCompatibleWith("6", home);
+        openFormat5(home, gateway -> {});
+        assertFormat(home, 6);
+    }
+
+    @Test
+    void opensAllDataOf7b9975c0(@TempDir Path home) throws Exception {
+        FormerFolder.unpack("/former/data-of-7b9975c0.zip", home);
+        openFormat6(home);
+        assertFormat(home, DataFormat.NEWEST);
+    }
+
+    @Test
+    void restoresABackupOf7b9975c0AndKeepsItsFormat(@TempDir Path home) throws Exception {
+        restore("/former/data-of-7b9975c0.zip", home);
+        setCompatibleWith("6", home);
+        openFormat6(home);
+        assertFormat(home, 6);
+    }
+
+    /** The entries that the tables lack are applied with the rules of format 5, before the gateway joins. */
+    @Test
+    void opensDataOf7b9975c0InFormat5WithUnappliedEntries(@TempDir Path home) throws Exception {
+        FormerFolder.unpack("/former/data-of-7b9975c0-in-format-5.zip", home);
+        assertFormat(home, 5);
+        setCompatibleWith("6", home);
+        openFormat5(home, gateway -> readsForwardsOfModeLegacy(gateway, home));
+        assertFormat(home, 6);
+    }
+
+    @Test
+    void restoresABackupOf7b9975c0InFormat5(@TempDir Path home) throws Exception {
+        restore("/former/data-of-7b9975c0-in-format-5.zip", home);
+        setCompatibleWith("none", home);
+        openFormat5(home, gateway -> readsForwardsOfModeLegacy(gateway, home));
+        assertFormat(home, DataFormat.NEWEST);
+    }
+
+    private static void setCompatibleWith(String format, Path home) throws IOException {
+        Path file = home.resolve("conf/service.conf");
+        String others = Files.readString(file).replaceAll("(?m)^compatibleWith=.*\\n", "");
+        Files.writeString(file, others + "compatibleWith=" + format + "\n");
+    }
+
+    private static void assertFormat(Path home, int format) throws IOException {
+        assertThat(Files.readAllLines(home.resolve("data/meta/group"))).contains("format=" + format);
     }
 
     /** Replaces the configuration and the metadata by those of the backup. */
@@ -96,12 +142,20 @@ final class FormerDataTest {
         assertThat(FormerBackup.restore(home.resolve("backup.zip"), home)).isNotEmpty();
     }
 
-    private void openFormat5(Path home, String compatibleWith) throws Exception {
+    private void openFormat6(Path home) throws Exception {
+        openFormat5(home, gateway -> {
+            new FormerFormat6Checks(gateway).run();
+            readsForwardsOfModeLegacy(gateway, home);
+        });
+    }
+
+    private void openFormat5(Path home, Checks rest) throws Exception {
         FormerFormat5Checks.readsTheStoredFields(home);
-        open(home, Map.of("MQTT_AMQP_PORT", "0", "MQTT_COMPATIBLE_WITH", compatibleWith), gateway -> {
+        open(home, Map.of("MQTT_AMQP_PORT", "0"), gateway -> {
             hasDataOfLaterReleases(gateway, home);
             new FormerFleetChecks(gateway, home).run();
-            new FormerFormat5Checks(gateway, home).run(compatibleWith.equals("none"));
+            new FormerFormat5Checks(gateway, home).run();
+            rest.run(gateway);
         });
     }
 
@@ -117,6 +171,18 @@ final class FormerDataTest {
         deliversTheBacklogOfAGroup();
         acceptsAScramUser();
         appliesBansAndTokens(gateway, home);
+    }
+
+    private static void readsForwardsOfModeLegacy(Gateway gateway, Path home) throws IOException {
+        RestApi api = RestApi.of(gateway, home);
+        assertThat(modeAndBatchSize("single", api)).isEqualTo("legacy 1");
+        assertThat(modeAndBatchSize("several", api)).isEqualTo("legacy 20");
+    }
+
+    private static String modeAndBatchSize(String name, RestApi api) {
+        JsonObject forward =
+                JsonParser.parseString(api.done("GET", "/forwards/" + name, "")).getAsJsonObject();
+        return forward.get("mode").getAsString() + " " + forward.get("batchSize");
     }
 
     private interface Checks {

@@ -22,7 +22,7 @@ final class FormerDataWriter {
         this.port = port;
     }
 
-    /** @param args the port of the gateway, and {@code mqtt5} if it supports that */
+    /** @param args the MQTT port */
     public static void main(String[] args) throws IOException, InterruptedException {
         FormerDataWriter writer = new FormerDataWriter(Integer.parseInt(args[0]));
         PacketClient publisher = new PacketClient(writer.port);
@@ -38,9 +38,7 @@ final class FormerDataWriter {
         publisher.retain("\u00e9/kept", "in the default topic");
         PacketClient lamp = new PacketClient(writer.port);
         expect("CONNACK 0", lamp.beginWithWill("lamp", "device", "secret", "gone/lamp", "the lamp is gone"));
-        if (List.of(args).contains("mqtt5")) {
-            new FormerMqtt5Writer(writer.port).write();
-        }
+        new FormerMqtt5Writer(writer.port).write();
         System.out.println("stored");
         Thread.currentThread().join();
     }

@@ -82,18 +82,13 @@ final class FormerFormat5Checks {
                 .state();
     }
 
-    /** @param retiresIds whether sessions may store the fields of format 6 */
-    void run(boolean retiresIds) throws IOException {
+    void run() throws IOException {
         try (PacketClient publisher = new PacketClient(port)) {
             assertThat(publisher.begin("publisher-of-serials", "device", SECRET))
                     .isEqualTo("CONNACK 0");
             continuesBehindKnownEntries(publisher);
             repeatsAnUnrecordedMessageWithItsReservedId();
-            if (retiresIds) {
-                retiresAnUnusedId(publisher);
-            } else {
-                releasesAnUnusedId(publisher);
-            }
+            retiresAnUnusedId(publisher);
         }
         appliesARuleWithAnExpression();
         keepsTheOptionsOfABridge();
@@ -130,20 +125,6 @@ final class FormerFormat5Checks {
                 assertThat(release.id()).isEqualTo(message.id());
                 session.answer(release);
             }
-        }
-    }
-
-    private void releasesAnUnusedId(PacketClient publisher) throws IOException {
-        try (PacketClient session = resumed("id-unused")) {
-            publisher.publish("serial/unused", "of another series");
-            Packet message = session.receive();
-            assertThat(message.text()).isEqualTo("PUBLISH qos=2 serial/unused of another series");
-            session.answer(message);
-            assertThat(List.of(session.receive(), session.receive()))
-                    .allMatch(packet -> packet.text().equals("PUBREL"))
-                    .extracting(Packet::id)
-                    .doesNotHaveDuplicates()
-                    .containsExactlyInAnyOrder(message.id(), RESERVED_ID);
         }
     }
 
