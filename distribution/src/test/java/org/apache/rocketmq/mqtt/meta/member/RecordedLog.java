@@ -36,7 +36,8 @@ final class RecordedLog {
         FormerFolder.unpack("/former/" + recording, emptyFolder);
         Path member = emptyFolder.resolve("data/meta");
         List<LogEntryProto> log = new ArrayList<>();
-        LogScan scan = RaftLogFolder.find(member, Optional.empty()).orElseThrow().scan(log::add);
+        LogScan scan =
+                RaftLogFolder.find(member, Optional.empty()).orElseThrow().scan(log::add);
         if (scan.damage().isPresent()) {
             throw new IOException(scan.damage().get().text());
         }
