@@ -149,6 +149,18 @@ final class OtherTopicsTest {
     }
 
     @Test
+    void theGatewaysOwnTopicsAreNoListThatClosesTheOthers() throws Exception {
+        done(metadata.saveIf(Map.of(), Map.of("broker/a/mark", 1L)));
+        OpenTopics topics = other.openTopics();
+        TopicAccess withoutList = new TopicAccess(TopicAccess.Others.CLOSED_IF_NEW, Set.of(), Set.of());
+
+        done(topics.start(withoutList.alsoOpen(Set.of("MQTT_DISPATCH"))));
+
+        assertThat(done(topics.allows(name))).isTrue();
+        assertThat(topics.warning()).isPresent();
+    }
+
+    @Test
     void aListClosesTheOtherTopicsOfAnInstallationThatIsNotNew() throws Exception {
         done(metadata.saveIf(Map.of(), Map.of("broker/a/mark", 1L)));
         OpenTopics topics = other.openTopics();

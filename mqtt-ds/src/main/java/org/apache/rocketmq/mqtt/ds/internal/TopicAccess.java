@@ -11,8 +11,9 @@ import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
  *
  * @param open names that an operator has listed; a {@code *} at the end of one stands for any rest
  * @param closed names that devices never reach
+ * @param implied names that are open because other keys name them. They are no list of the operator, which would close all others
  */
-public record TopicAccess(Others others, Set<String> open, Set<String> closed) {
+public record TopicAccess(Others others, Set<String> open, Set<String> closed, Set<String> implied) {
 
     public static final TopicAccess ALL = new TopicAccess(Others.OPEN, Set.of(), Set.of());
 
@@ -27,17 +28,23 @@ public record TopicAccess(Others others, Set<String> open, Set<String> closed) {
     public TopicAccess {
         open = Ordered.copyOf(open);
         closed = Ordered.copyOf(closed);
+        implied = Ordered.copyOf(implied);
+    }
+
+    public TopicAccess(Others others, Set<String> open, Set<String> closed) {
+        this(others, open, closed, Set.of());
     }
 
     public boolean lists(String topic) {
-        return open.contains(topic)
+        return implied.contains(topic)
+                || open.contains(topic)
                 || open.stream()
                         .anyMatch(name -> name.endsWith("*") && topic.regionMatches(0, name, 0, name.length() - 1));
     }
 
     public TopicAccess alsoOpen(Collection<String> topics) {
-        Set<String> all = new HashSet<>(open);
+        Set<String> all = new HashSet<>(implied);
         all.addAll(topics);
-        return new TopicAccess(others, all, closed);
+        return new TopicAccess(others, open, closed, all);
     }
 }
