@@ -175,8 +175,8 @@ final class FormerDataTest {
 
     private static void readsForwardsOfModeLegacy(Gateway gateway, Path home) throws IOException {
         RestApi api = RestApi.of(gateway, home);
-        assertThat(modeAndBatchSize("single", api)).isEqualTo("legacy 1");
-        assertThat(modeAndBatchSize("several", api)).isEqualTo("legacy 20");
+        assertThat(modeAndBatchSize("single", api)).isEqualTo("structured 1");
+        assertThat(modeAndBatchSize("several", api)).isEqualTo("batched 20");
     }
 
     private static String modeAndBatchSize(String name, RestApi api) {
