@@ -5,13 +5,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.meta.command.Answer;
-import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,9 +17,6 @@ import org.slf4j.LoggerFactory;
  * which only the operator deletes. One thread calls {@link #check}; any thread reads.
  */
 final class DiskRoom {
-
-    /** No bookmark has this prefix, so a member of an earlier release answers that it has none. */
-    static final Query QUERY = new Query.LoadBookmarks("\0disk");
 
     static final String RESERVE = "reserve";
 
@@ -152,17 +145,5 @@ final class DiskRoom {
                 : Optional.of("the disk of " + directory + " has " + room() / MB + " MB left, so " + now.effect
                         + ": free or add space" + lastResort + " (expected: " + (lowBytes + unit) / MB
                         + " MB; see docs/operation/recovery.md)");
-    }
-
-    Answer answer() {
-        return new Answer.BookmarkValues(Map.of(level.name(), 1L));
-    }
-
-    /** Reads an {@link #answer}. */
-    static Level levelIn(Answer answer) {
-        return Stream.of(Level.values())
-                .filter(each -> ((Answer.BookmarkValues) answer).values().containsKey(each.name()))
-                .findAny()
-                .orElse(Level.AMPLE);
     }
 }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 
 /**
@@ -58,7 +59,10 @@ record MemberReport(
                 values.getOrDefault(USUAL, DiskDelay.UNKNOWN.usualMillis()),
                 values.getOrDefault(WORST, DiskDelay.UNKNOWN.worstMillis()),
                 values.getOrDefault(HANGS, 0L) != 0);
-        return new MemberReport(
-                DiskRoom.levelIn(answer), disk, values.getOrDefault(MAY_LEAD, 0L) != 0, unreached, complaints);
+        DiskRoom.Level room = Stream.of(DiskRoom.Level.values())
+                .filter(level -> values.containsKey(level.name()))
+                .findAny()
+                .orElse(DiskRoom.Level.AMPLE);
+        return new MemberReport(room, disk, values.getOrDefault(MAY_LEAD, 0L) != 0, unreached, complaints);
     }
 }

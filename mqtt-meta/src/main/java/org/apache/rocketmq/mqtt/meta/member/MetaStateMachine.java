@@ -346,10 +346,6 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Member 
         if (query.equals(StateChecksums.QUERY)) {
             return checksums.answer();
         }
-        DiskRoom room = disk;
-        if (room != null && query.equals(DiskRoom.QUERY)) {
-            return room.answer();
-        }
         return ofState instanceof Answer.ClusterView view
                 ? new Answer.ClusterView(members.get(), view.nodes(), view.duties())
                 : times.in(ofState);

@@ -49,7 +49,7 @@ final class ReceivedProbesTest {
 
     @Test
     void otherQueriesAreNoProbes() {
-        assertThat(List.of(new Query.Cluster(), DiskRoom.QUERY, new Query.LoadBookmarks("a\nb\nc")))
+        assertThat(List.of(new Query.Cluster(), MemberFeatures.QUERY, new Query.LoadBookmarks("a\nb\nc")))
                 .allSatisfy(query -> assertThat(Probe.in(query)).isEmpty());
     }
 }
