@@ -69,10 +69,7 @@ final class StructureTest {
     @Test
     void theClassesOfTheDeliveryUseEachOtherOnlyDownwards() throws Exception {
         assertThat(inCycles(graphOf("mqtt-cs").uses("cs.deliver", "cs.deliver")))
-                // Plug-ins know both interfaces, and each has the other in its signatures.
-                .containsExactly(
-                        "cs.deliver.GroupMember uses cs.deliver.SharedGroup",
-                        "cs.deliver.SharedGroup uses cs.deliver.GroupMember");
+                .isEmpty();
     }
 
     /** Removes the uses at the top and the bottom of the graph, until only cycles and the ways between them remain. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.api.ctl.Ctl;
 import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueuePolicy;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueSettings;
@@ -50,7 +51,9 @@ final class QueuesTest extends TwoGateways {
     void countsAnUnusedQueueWithoutUsingIt() throws Exception {
         directory.store(QueueIds.PREFIX + "asked-for", SessionState.EMPTY);
         one.queues.declare(
-                NAME, boundTo("a/#", "b/#").unbound(new TopicFilter("b/#"), new StartPoint(Map.of("b", 6L))));
+                NAME,
+                boundTo("a/#", "b/#")
+                        .following(List.of(Binding.of(new TopicFilter("a/#"))), new StartPoint(Map.of("b", 6L))));
 
         assertThat(firstQueue().toString())
                 .contains(

@@ -38,38 +38,16 @@ public record Listener(
     /** Accepts WebSocket requests for every path. */
     public static final String ANY_PATH = "*";
 
-    /** Believes only the addresses in PROXY headers. */
-    public Listener(
-            String name,
-            String host,
-            int port,
-            @Nullable TlsSettings tls,
-            @Nullable String webSocketPath,
-            List<Network> balancers,
-            Tenant tenant,
-            boolean isQuic) {
-        this(name, host, port, tls, webSocketPath, balancers, tenant, isQuic, ProxyTrust.NONE, false, false);
-    }
-
-    /** For the clients of all tenants. */
-    public Listener(
-            String name,
-            String host,
-            int port,
-            @Nullable TlsSettings tls,
-            @Nullable String webSocketPath,
-            List<Network> balancers) {
-        this(name, host, port, tls, webSocketPath, balancers, Tenant.DEFAULT, false);
-    }
-
     /** MQTT over TCP. */
     public static Listener tcp(String name, String host, int port) {
-        return new Listener(name, host, port, null, null, List.of(), Tenant.DEFAULT, false);
+        return new Listener(
+                name, host, port, null, null, List.of(), Tenant.DEFAULT, false, ProxyTrust.NONE, false, false);
     }
 
     /** MQTT over QUIC. */
     public static Listener quic(String name, String host, int port, TlsSettings tls) {
-        return new Listener(name, host, port, tls, null, List.of(), Tenant.DEFAULT, true);
+        return new Listener(
+                name, host, port, tls, null, List.of(), Tenant.DEFAULT, true, ProxyTrust.NONE, false, false);
     }
 
     public Listener with(TlsSettings settings) {

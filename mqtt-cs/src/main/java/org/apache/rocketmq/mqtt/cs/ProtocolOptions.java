@@ -30,46 +30,7 @@ public record ProtocolOptions(
     public static final int MAX_UNRELEASED = 16_384;
 
     public static final ProtocolOptions DEFAULT =
-            new ProtocolOptions(AliasOffer.AUTO, false, false, false, MAX_UNRELEASED);
-
-    public ProtocolOptions(
-            AliasOffer aliasOffer,
-            boolean endsEmptyGroups,
-            boolean hidesDenials,
-            boolean mergesOverlaps,
-            int receiveMaximum) {
-        this(aliasOffer, endsEmptyGroups, hidesDenials, mergesOverlaps, receiveMaximum, false);
-    }
-
-    public ProtocolOptions(
-            AliasOffer aliasOffer,
-            boolean endsEmptyGroups,
-            boolean hidesDenials,
-            boolean mergesOverlaps,
-            int receiveMaximum,
-            boolean hasPrivateP2p) {
-        this(aliasOffer, endsEmptyGroups, hidesDenials, mergesOverlaps, receiveMaximum, hasPrivateP2p, false);
-    }
-
-    public ProtocolOptions(
-            AliasOffer aliasOffer,
-            boolean endsEmptyGroups,
-            boolean hidesDenials,
-            boolean mergesOverlaps,
-            int receiveMaximum,
-            boolean hasPrivateP2p,
-            boolean dropsDenied) {
-        this(
-                aliasOffer,
-                endsEmptyGroups,
-                hidesDenials,
-                mergesOverlaps,
-                receiveMaximum,
-                hasPrivateP2p,
-                dropsDenied,
-                false,
-                0);
-    }
+            new ProtocolOptions(AliasOffer.AUTO, false, false, false, MAX_UNRELEASED, true, true, true, 20);
 
     /** Which MQTT 5.0 clients get a Topic Alias Maximum in their CONNACK. */
     public enum AliasOffer {

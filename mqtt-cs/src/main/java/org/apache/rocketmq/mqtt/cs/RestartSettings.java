@@ -13,9 +13,6 @@ import java.time.Duration;
  */
 public record RestartSettings(
         Duration willDelay, Duration moveTimeout, boolean movesAfterEachPacket, Duration stopTimeout) {
-    public static final RestartSettings DEFAULT = new RestartSettings(Duration.ZERO, Duration.ofMinutes(3), false);
-
-    public RestartSettings(Duration willDelay, Duration moveTimeout, boolean movesAfterEachPacket) {
-        this(willDelay, moveTimeout, movesAfterEachPacket, Duration.ZERO);
-    }
+    public static final RestartSettings DEFAULT =
+            new RestartSettings(Duration.ofMinutes(1), Duration.ofMinutes(3), false, Duration.ZERO);
 }

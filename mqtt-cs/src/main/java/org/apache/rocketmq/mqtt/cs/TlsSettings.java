@@ -31,18 +31,6 @@ public record TlsSettings(
         boolean listsAuthorities,
         Duration handshakeTimeout) {
 
-    /** With the defaults for the further settings. Plug-ins may call this constructor. */
-    public TlsSettings(
-            Path certificate,
-            Path key,
-            @Nullable Clients clients,
-            List<String> protocols,
-            List<String> ciphers,
-            Library library,
-            Duration reload) {
-        this(certificate, key, clients, protocols, ciphers, library, reload, true, Duration.ZERO);
-    }
-
     /** Supported protocol versions. Older ones are insecure. */
     public static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
@@ -85,8 +73,6 @@ public record TlsSettings(
         JDK
     }
 
-    public static final Duration DEFAULT_RELOAD = Duration.ofSeconds(30);
-
     /**
      * Which client certificates are accepted.
      *
@@ -96,11 +82,6 @@ public record TlsSettings(
      */
     public record Clients(
             Path authorities, boolean required, @Nullable Path revoked) {}
-
-    /** Uses the defaults for all other settings. */
-    public static TlsSettings of(Path certificate, Path key) {
-        return new TlsSettings(certificate, key, null, PROTOCOLS, CIPHERS, Library.AUTO, DEFAULT_RELOAD);
-    }
 
     /** File with the revocation lists of the clients' authorities; null: none. */
     public @Nullable Path revoked() {

@@ -28,10 +28,9 @@ public @interface AlsoWithMoves {
             return ON.get();
         }
 
-        static void apply(ConnectSettings.Builder settings) {
+        static void apply(TestSettings settings) {
             if (isOn()) {
-                settings.restarts =
-                        new RestartSettings(settings.restarts.willDelay(), settings.restarts.moveTimeout(), true);
+                settings.movesAfterEachPacket = true;
             }
         }
 

@@ -10,11 +10,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ProtocolOptionsTest {
 
     private static TestGateway gateway(FakePorts fakes, AliasOffer offer, boolean hidesDenials) {
-        return new TestGateway(
-                fakes,
-                ConnectSettings.builder()
-                        .with(settings ->
-                                settings.protocol = new ProtocolOptions(offer, false, hidesDenials, false, 64)));
+        return new TestGateway(fakes, TestSettings.defaults().with(settings -> {
+            settings.aliasOffer = offer;
+            settings.hidesDenials = hidesDenials;
+            settings.receiveMaximum = 64;
+        }));
     }
 
     @ParameterizedTest

@@ -69,26 +69,26 @@ public final class TestGateway implements AutoCloseable {
     private final @Nullable ConformanceRun remote = ConformanceRun.current();
 
     public TestGateway() {
-        this(new FakePorts(), ConnectSettings.builder());
+        this(new FakePorts(), TestSettings.defaults());
     }
 
-    public TestGateway(ConnectSettings.Builder settings) {
+    public TestGateway(TestSettings settings) {
         this(new FakePorts(), settings);
     }
 
-    public TestGateway(FakePorts fakes, ConnectSettings.Builder settings) {
+    public TestGateway(FakePorts fakes, TestSettings settings) {
         this(fakes, fakes.ports(), settings);
     }
 
     /** @param ports those of one gateway among the fakes */
-    public TestGateway(FakePorts fakes, Ports ports, ConnectSettings.Builder settings) {
+    public TestGateway(FakePorts fakes, Ports ports, TestSettings settings) {
         this.fakes = fakes;
         ConnectSettings built = settings.with(s -> s.eventLoops = 1)
                 .with(AlsoWithMoves.Mode::apply)
                 .build();
         if (AlsoWithMoves.Mode.isOn()
                 || !built.equals(
-                        ConnectSettings.builder().with(s -> s.eventLoops = 1).build())) {
+                        TestSettings.defaults().with(s -> s.eventLoops = 1).build())) {
             ConformanceRun.needsFakes();
         }
         this.node = NodeServices.of(

@@ -80,9 +80,6 @@ final class ListenerKeys {
                     "tlsHandshakeTimeoutMs", "30000", Syntax.millis(0, 600_000))
             .describe(
                     "How long a handshake of TLS or QUIC may take, before `connectTimeoutMs` begins; 0: that time includes it.");
-    static final Key<Duration> TLS_RELOAD = TLS.key(
-                    "tlsReloadSeconds",
-                    Long.toString(TlsSettings.DEFAULT_RELOAD.toSeconds()),
-                    Syntax.seconds(0, 86_400))
+    static final Key<Duration> TLS_RELOAD = TLS.key("tlsReloadSeconds", "30", Syntax.seconds(0, 86_400))
             .describe("How often the gateway looks for changes in these files, for new connections; 0: never.");
 }

@@ -174,7 +174,9 @@ final class AccessSettingsTest {
                         "hush",
                         Duration.ofSeconds(2),
                         256,
-                        Duration.ofSeconds(30))));
+                        Duration.ofSeconds(30),
+                        "",
+                        "")));
         assertThat(settings.warnings()).isEmpty();
         assertThat(faults(Map.of("MQTT_AUTH", "http")))
                 .singleElement()

@@ -92,7 +92,6 @@ final class AclChoiceTest {
 
     @Test
     void limitsOfAClientComeFromTheConfiguration() {
-        assertThat(load(Map.of()).connect().clientLimits()).isEqualTo(ClientLimits.DEFAULTS);
         assertThat(load(Map.of(
                                 "MQTT_MAX_TOPIC_LENGTH", "100",
                                 "MQTT_MAX_TOPIC_LEVELS", "5",

@@ -39,6 +39,10 @@ final class ListenerSettingsTest {
         }
     }
 
+    private TlsSettings usualTls() {
+        return org.apache.rocketmq.mqtt.cs.TestSettings.tls(home.resolve("server.pem"), home.resolve("server.key"));
+    }
+
     @Test
     void plainTcpIsTheDefault() {
         assertThat(listeners(Map.of())).containsExactly(Listener.tcp("mqtt", "0.0.0.0", 1_883));
@@ -107,8 +111,7 @@ final class ListenerSettingsTest {
                 .allSatisfy(each -> assertThat(each.balancers())
                         .containsExactly(Network.parse("10.0.0.0/28"), Network.parse("10.0.1.7")));
         assertThat(listeners.get(3).webSocketPath()).isEqualTo(Listener.ANY_PATH);
-        assertThat(listeners.get(1).tls())
-                .isEqualTo(TlsSettings.of(home.resolve("server.pem"), home.resolve("server.key")));
+        assertThat(listeners.get(1).tls()).isEqualTo(usualTls());
     }
 
     @Test
@@ -134,7 +137,7 @@ final class ListenerSettingsTest {
                         Listener.tcp("amqp", "127.0.0.1", 5_672).withBalancers(balancers),
                         Listener.tcp("amqps", "127.0.0.1", 5_671)
                                 .withBalancers(balancers)
-                                .with(TlsSettings.of(home.resolve("server.pem"), home.resolve("server.key"))),
+                                .with(usualTls()),
                         Listener.tcp("office", "127.0.0.1", 5_673));
     }
 
@@ -311,7 +314,7 @@ final class ListenerSettingsTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void quicUsesTheCertificatesButNoBalancers() {
-        TlsSettings tls = TlsSettings.of(home.resolve("server.pem"), home.resolve("server.key"));
+        TlsSettings tls = usualTls();
 
         assertThat(listeners(
                         Map.of(

@@ -41,11 +41,11 @@ final class SettingsTest {
     }
 
     @Test
-    void defaultsOfTheKeysAreThoseOfTheBuilder() {
-        ConnectSettings.Builder builder = ConnectSettings.builder();
-        builder.maxConnections = OpenFiles.ofProcess(0).connections(builder.maxConnections);
+    void testsOfTheServerRunWithTheDefaultsOfTheKeys() {
+        var ofTests = org.apache.rocketmq.mqtt.cs.TestSettings.defaults();
+        ofTests.maxConnections = OpenFiles.ofProcess(0).connections(ofTests.maxConnections);
 
-        assertThat(load(Map.of()).connect()).usingRecursiveComparison().isEqualTo(builder.build());
+        assertThat(load(Map.of()).connect()).usingRecursiveComparison().isEqualTo(ofTests.build());
     }
 
     @Test
@@ -195,7 +195,6 @@ final class SettingsTest {
 
     @Test
     void connectionLimitsComeFromTheConfiguration() {
-        assertThat(load(Map.of()).connect().connectionLimits()).isEqualTo(ConnectionLimits.DEFAULT);
         ConnectionLimits told = load(Map.of(
                         "MQTT_MAX_CONN_PER_ADDRESS", "20",
                         "MQTT_MAX_CONNECTS_PER_SECOND", "3000",
@@ -217,7 +216,6 @@ final class SettingsTest {
 
     @Test
     void overloadLimitsComeFromTheConfiguration() {
-        assertThat(load(Map.of()).connect().overload()).isEqualTo(OverloadSettings.DEFAULT);
         OverloadSettings told = load(Map.of(
                         "MQTT_OVERLOAD_DIRECT_MEMORY_PERCENT", "70",
                         "MQTT_OVERLOAD_HEAP_PERCENT", "0",

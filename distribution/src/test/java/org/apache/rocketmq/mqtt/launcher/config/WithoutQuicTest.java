@@ -15,8 +15,8 @@ import org.apache.rocketmq.mqtt.common.process.Jvm;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
-import org.apache.rocketmq.mqtt.cs.net.MqttServer;
 import org.apache.rocketmq.mqtt.cs.net.RawClient;
+import org.apache.rocketmq.mqtt.cs.net.TestServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,11 +85,11 @@ final class WithoutQuicTest {
 
         private static void serve(Settings settings) throws IOException {
             settings.warnings().forEach(System.out::println);
-            try (MqttServer server = new MqttServer(settings.connect(), new FakePorts().ports())) {
+            try (TestServer server = new TestServer(settings.connect(), new FakePorts().ports())) {
                 server.start();
                 try (RawClient client = new RawClient(server.address())) {
                     client.send(Bytes.connect("c"));
-                    System.out.println(server.addresses().keySet() + " " + client.receive(4));
+                    System.out.println(server.mqtt.addresses().keySet() + " " + client.receive(4));
                 }
             }
         }

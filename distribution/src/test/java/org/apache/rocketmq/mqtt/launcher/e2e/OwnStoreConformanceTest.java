@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
-import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.ConformanceRun;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.WholeGateway;
 import org.apache.rocketmq.mqtt.cs.front.ObservedFront;
 import org.apache.rocketmq.mqtt.cs.net.ObservedQuic;
@@ -96,7 +96,7 @@ final class OwnStoreConformanceTest {
                 "MQTT_FLAP_CONNECTS",
                 "0",
                 "MQTT_MAX_TOPIC_LENGTH",
-                Integer.toString(ClientLimits.DEFAULTS.maxTopicLength())));
+                Integer.toString(TestSettings.CLIENT_LIMITS.maxTopicLength())));
         return ExampleStore.gateway(environment);
     }
 

@@ -40,7 +40,7 @@ final class BindingArguments {
             case FANOUT -> Binding.Key.ANY;
             case HEADERS -> HeaderValues.conditionOf(arguments);
         });
-        // Earlier releases did not store the arguments.
+        // The stored bindings of an exchange that is not listed have no arguments.
         String label = topology.isListed(source) ? HeaderValues.labelOf(exchange.usesKeys() ? "" : key, arguments) : "";
         Binding binding = new Binding(source, destination, condition, label, false);
         if (Binding.FORMAT.encode(binding).length > MAX_BYTES) {

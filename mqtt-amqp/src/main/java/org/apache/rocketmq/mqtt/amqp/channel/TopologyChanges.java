@@ -69,16 +69,16 @@ record TopologyChanges(Queues queues) {
         return queues.findAll(queue -> ways.test(queue.ways()));
     }
 
-    /** Lets publishers rely on the listed bindings of {@code amq.direct}, unless a queue has one of an earlier release. */
+    /** Lets publishers rely on the listed bindings of {@code amq.direct}, unless a stored queue has one without a period. */
     CompletionStage<Topology> beforeBindingTo(String source) {
         Exchanges exchanges = queues.exchanges;
         return withDeclared(source).thenCompose(seen -> {
             if (!source.equals(Topology.DIRECT) || seen.isListed(source) || !exchanges.beginListingOfDirect()) {
                 return CompletableFuture.completedStage(seen);
             }
-            Predicate<QueueDefinition> isEarlier = queue -> queue.periods().isEmpty()
+            Predicate<QueueDefinition> isUnlisted = queue -> queue.periods().isEmpty()
                     && queue.ways().stream().anyMatch(each -> each.source().equals(source));
-            return change(topology -> queues.findAll(isEarlier)
+            return change(topology -> queues.findAll(isUnlisted)
                             .thenApply(names -> names.isEmpty() ? Topology.listDirect() : Map.of()))
                     .thenCompose(stored -> exchanges.announce())
                     .thenCompose(known -> queues.latestTopology());

@@ -48,7 +48,7 @@ public final class Topology {
     private static final long NEW_LINK = 0;
     private static final long FOLLOWED_LINK = 1;
 
-    /** This bit is set if all queues of the exchange store their bindings as periods. Stored exchanges of format 3 lack it. */
+    /** This bit is set if all queues of the exchange store their bindings as periods. Exchanges that were stored before 2.0.0 lack it. */
     private static final long LISTED = 32;
 
     private static final int MOST_EXCHANGES = 1_000;

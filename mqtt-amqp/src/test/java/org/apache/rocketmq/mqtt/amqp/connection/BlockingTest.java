@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.guard.TestLoad;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +36,7 @@ final class BlockingTest extends WireTestBase {
         assertThat(gateway.stored()).filteredOn(TEXTS::contains).isEqualTo(TEXTS);
     }
 
-    static Stream<Consumer<ConnectSettings.Builder>> limits() {
+    static Stream<Consumer<TestSettings>> limits() {
         return Stream.of(
                 s -> s.maxUnansweredPublishes = 4,
                 s -> s.maxUnansweredBytes = 1_000,
@@ -45,7 +45,7 @@ final class BlockingTest extends WireTestBase {
 
     @ParameterizedTest(name = "{index}")
     @MethodSource("limits")
-    void aSlowStoreBlocksAndLosesNothing(Consumer<ConnectSettings.Builder> limit) {
+    void aSlowStoreBlocksAndLosesNothing(Consumer<TestSettings> limit) {
         restartWith(limit);
         gateway.fakes.appends.shut();
         WireClient client = gateway.connect().send(MESSAGES).expect();

@@ -40,10 +40,10 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
@@ -112,13 +112,13 @@ final class WireGateway implements AutoCloseable {
         this(settings -> {});
     }
 
-    WireGateway(Consumer<ConnectSettings.Builder> settings) {
+    WireGateway(Consumer<TestSettings> settings) {
         fakes.events = new Recorder();
         fakes.authorizer = rules;
         DevicePorts none = DevicePorts.NONE;
         node = NodeServices.of(
                 Host.system(),
-                ConnectSettings.builder()
+                TestSettings.defaults()
                         .with(s -> s.eventLoops = 1)
                         .with(settings)
                         .build(),

@@ -4,7 +4,9 @@ package org.apache.rocketmq.mqtt.bench.micro;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.ReferenceCountUtil;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -17,8 +19,8 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
+import org.apache.rocketmq.mqtt.cs.deliver.DeliverySettings;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
@@ -50,6 +52,7 @@ import org.openjdk.jmh.annotations.TearDown;
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters, and @Setup the other fields
 public class DispatchBenchmark extends MicroBenchmark {
     private static final TopicFilter FILTER = new TopicFilter("fleet/#");
+    private static final int WINDOW = 32;
 
     @Param({"1", "200", "2000"})
     public int sessions;
@@ -84,14 +87,21 @@ public class DispatchBenchmark extends MicroBenchmark {
         InMemoryRoutes routes = new InMemoryRoutes();
         routes.add(FILTER);
         store = new InMemoryMessageStore(routes);
-        ConnectSettings settings = ConnectSettings.builder().build();
+        InMemoryMetadata metadata = new InMemoryMetadata(routes);
+        MessageCache cache = new MessageCache(store, DevicePorts.NONE.replays(), metadata, new CountingMeters());
+        Duration never = Duration.ofHours(1);
         delivery = new EventLoopDelivery(
                 Host.system(),
-                settings,
-                store,
-                store,
-                new InMemoryMetadata(routes),
-                new MessageCache(store, DevicePorts.NONE.replays(), new InMemoryMetadata(routes), new CountingMeters()),
+                new DeliverySettings(never, 1, never, never, never),
+                new EventLoopDelivery.Stores(
+                        store,
+                        store,
+                        metadata,
+                        DevicePorts.NONE.replays(),
+                        (client, message, outcome) -> {},
+                        cache,
+                        listener -> {}),
+                BacklogLimits.NONE,
                 Tracer.NONE,
                 new DeliveryMeters(Host.system(), new CountingMeters()),
                 loop.eventLoop());
@@ -111,7 +121,7 @@ public class DispatchBenchmark extends MicroBenchmark {
                     packet -> false);
             channel.pipeline().addLast(output);
             MqttOutlet outlet = new MqttOutlet(channel, output, frameCache, null, false, false, ClientRights.ALL);
-            Receiver receiver = outlet.receiver(new ClientId("c" + i), settings, Integer.MAX_VALUE);
+            Receiver receiver = new Receiver(new ClientId("c" + i), WINDOW, true, false, true, true);
             subscribers[i] =
                     new SessionDelivery(delivery, new ChannelOwner(channel), outlet, receiver, SessionWriter.NONE);
             subscribers[i].subscribe(store.queueOf(FILTER), store.recentPoint(), qos);

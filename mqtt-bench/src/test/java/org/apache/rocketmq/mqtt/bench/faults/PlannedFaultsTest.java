@@ -23,11 +23,11 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Ports;
-import org.apache.rocketmq.mqtt.cs.net.MqttServer;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
+import org.apache.rocketmq.mqtt.cs.net.TestServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,8 +36,8 @@ final class PlannedFaultsTest {
 
     private static final long SECOND = 1_000_000_000;
 
-    private final MqttServer gateway = new MqttServer(
-            ConnectSettings.builder()
+    private final TestServer gateway = new TestServer(
+            TestSettings.defaults()
                     .with(s -> s.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0)))
                     .build(),
             ports());

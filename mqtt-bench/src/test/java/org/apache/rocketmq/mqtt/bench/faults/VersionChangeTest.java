@@ -14,7 +14,8 @@ import org.apache.rocketmq.mqtt.bench.mqtt.Transport;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
-import org.apache.rocketmq.mqtt.cs.net.MqttServer;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
+import org.apache.rocketmq.mqtt.cs.net.TestServer;
 import org.junit.jupiter.api.Test;
 
 /** Connects the clients of a fault run to one gateway. Its message store and metadata are fakes in memory. */
@@ -35,10 +36,10 @@ class VersionChangeTest {
 
     @Test
     void sessionsGoOnWhenTheirClientsChangeTheVersion() {
-        ConnectSettings settings = ConnectSettings.builder()
+        ConnectSettings settings = TestSettings.defaults()
                 .with(s -> s.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0)))
                 .build();
-        try (MqttServer gateway = new MqttServer(settings, new FakePorts().ports())) {
+        try (TestServer gateway = new TestServer(settings, new FakePorts().ports())) {
             gateway.start();
             try (MqttServers servers = new MqttServers(
                             List.of(gateway.address()), MqttServers.Login.ANONYMOUS, Transport.TCP, 10_000, 1, false);

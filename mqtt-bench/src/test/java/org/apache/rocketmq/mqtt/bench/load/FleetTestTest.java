@@ -9,7 +9,8 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
-import org.apache.rocketmq.mqtt.cs.net.MqttServer;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
+import org.apache.rocketmq.mqtt.cs.net.TestServer;
 import org.junit.jupiter.api.Test;
 
 class FleetTestTest {
@@ -27,10 +28,10 @@ class FleetTestTest {
     }
 
     private static Report run(String restart) throws Exception {
-        ConnectSettings settings = ConnectSettings.builder()
+        ConnectSettings settings = TestSettings.defaults()
                 .with(s -> s.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0)))
                 .build();
-        try (MqttServer gateway = new MqttServer(settings, new FakePorts().ports())) {
+        try (TestServer gateway = new TestServer(settings, new FakePorts().ports())) {
             gateway.start();
             Options options = Options.of("fleet")
                     .parse(List.of("--n", "100", "--rounds", "2", "--away", "0", "--restart-command", restart))

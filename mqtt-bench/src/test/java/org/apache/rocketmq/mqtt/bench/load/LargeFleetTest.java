@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
-import org.apache.rocketmq.mqtt.cs.net.MqttServer;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
+import org.apache.rocketmq.mqtt.cs.net.TestServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the scenarios of large fleets against a gateway with fake stores. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LargeFleetTest {
-    private final MqttServer gateway = new MqttServer(
-            ConnectSettings.builder()
+    private final TestServer gateway = new TestServer(
+            TestSettings.defaults()
                     .with(s -> s.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0)))
                     .build(),
             new FakePorts().ports());

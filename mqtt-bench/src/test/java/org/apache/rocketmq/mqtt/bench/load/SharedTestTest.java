@@ -7,7 +7,8 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
-import org.apache.rocketmq.mqtt.cs.net.MqttServer;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
+import org.apache.rocketmq.mqtt.cs.net.TestServer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,10 +17,10 @@ class SharedTestTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 3})
     void aPlainSubscriberAndAGroupGetLiveAndStoredMessages(int members) throws Exception {
-        ConnectSettings settings = ConnectSettings.builder()
+        ConnectSettings settings = TestSettings.defaults()
                 .with(s -> s.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0)))
                 .build();
-        try (MqttServer gateway = new MqttServer(settings, new FakePorts().ports())) {
+        try (TestServer gateway = new TestServer(settings, new FakePorts().ports())) {
             gateway.start();
             String port = Integer.toString(gateway.address().getPort());
             List<String> common = List.of(

@@ -11,7 +11,8 @@ import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
-import org.apache.rocketmq.mqtt.cs.net.MqttServer;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
+import org.apache.rocketmq.mqtt.cs.net.TestServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,10 +47,10 @@ class StormTestTest {
     }
 
     private static Report run(String... arguments) throws Exception {
-        ConnectSettings settings = ConnectSettings.builder()
+        ConnectSettings settings = TestSettings.defaults()
                 .with(s -> s.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0)))
                 .build();
-        try (MqttServer gateway = new MqttServer(settings, new FakePorts().ports())) {
+        try (TestServer gateway = new TestServer(settings, new FakePorts().ports())) {
             gateway.start();
             Options options = Options.of("storm")
                     .parse(List.of("--n", "200", "--away", "0"))

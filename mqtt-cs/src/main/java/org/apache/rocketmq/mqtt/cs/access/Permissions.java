@@ -152,7 +152,7 @@ public final class Permissions {
         return false;
     }
 
-    /** Earlier releases have stored names that look qualified, and were chosen by clients. */
+    /** Data that was stored before tenants existed can have names that look qualified, and were chosen by clients. */
     private static boolean isOwn(Person person, String name) {
         return Tenant.of(name).equals(person.tenant());
     }

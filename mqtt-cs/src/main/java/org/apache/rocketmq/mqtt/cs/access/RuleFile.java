@@ -31,7 +31,7 @@ record RuleFile(RuleSet rules, RuleListing listing) {
 
     /** @param isStrict whether a denial with {@link LiteralText} outside of quotes is a fault, not only a warning */
     static RuleFile parse(String source, String text, boolean isStrict) {
-        // Only files allow other spellings: a gateway of an earlier release denies all if it cannot read stored rules.
+        // Only files allow other spellings: a gateway of 2.2.0 denies all if it cannot read stored rules.
         return parse(source, text, isStrict, UnaryOperator.identity());
     }
 

@@ -126,10 +126,6 @@ public final class AuthenticatorChain implements Authenticator, QueuingAuthentic
         }
     }
 
-    public AuthenticatorChain(Meters meters) {
-        this(Host.system(), meters, () -> CompletableFuture.completedStage(null));
-    }
-
     /** @param ready each login waits for it, so that no client connects under rules that were replaced long ago */
     public AuthenticatorChain(Host host, Meters meters, Supplier<CompletionStage<Void>> ready) {
         this.host = host;

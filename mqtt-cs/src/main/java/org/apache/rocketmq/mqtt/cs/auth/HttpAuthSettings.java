@@ -23,10 +23,6 @@ public record HttpAuthSettings(
         String rulesMember,
         String tenantMember) {
 
-    public HttpAuthSettings(URI url, String token, Duration timeout, int maxPending, Duration remembered) {
-        this(url, token, timeout, maxPending, remembered, "", "");
-    }
-
     /** Omits the token. */
     @Override
     public String toString() {

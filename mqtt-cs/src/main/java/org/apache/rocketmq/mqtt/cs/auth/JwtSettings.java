@@ -61,37 +61,6 @@ public record JwtSettings(
         algorithms = Set.copyOf(algorithms);
     }
 
-    public JwtSettings(
-            From from,
-            Set<String> algorithms,
-            String secret,
-            @Nullable Path keysFile,
-            @Nullable URI keysUrl,
-            Duration refresh,
-            String issuer,
-            String audience,
-            String userClaim,
-            String clientClaim,
-            boolean requireExpiry,
-            int threads) {
-        this(
-                from,
-                algorithms,
-                secret,
-                keysFile,
-                keysUrl,
-                refresh,
-                issuer,
-                audience,
-                userClaim,
-                clientClaim,
-                requireExpiry,
-                threads,
-                "",
-                MissingUser.REFUSE,
-                "");
-    }
-
     /** Omits the secret. */
     @Override
     public String toString() {

@@ -11,7 +11,6 @@ import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.internal.port.LogCuts;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
@@ -24,7 +23,6 @@ import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 
@@ -40,7 +38,7 @@ public final class EventLoopDelivery {
     /** The same, but it drops the tasks that come after the end of the loop. */
     final Executor tasks;
 
-    final ConnectSettings settings;
+    final DeliverySettings settings;
     final DeliveryMeters meters;
     final LightQueues queues;
     final LogCuts cuts;
@@ -57,34 +55,6 @@ public final class EventLoopDelivery {
     /** Any thread adds to it; each watch at most once. */
     private final Queue<QueueWatch> changedWatches = new ConcurrentLinkedQueue<>();
 
-    /** Without replays, receipts and limits for backlogs. */
-    public EventLoopDelivery(
-            Host host,
-            ConnectSettings settings,
-            LightQueues queues,
-            RetryStore retries,
-            SessionStore sessions,
-            MessageCache cache,
-            Tracer tracer,
-            DeliveryMeters meters,
-            EventExecutor executor) {
-        this(
-                host,
-                settings,
-                new Stores(
-                        queues,
-                        retries,
-                        sessions,
-                        DevicePorts.NONE.replays(),
-                        (client, message, outcome) -> {},
-                        cache,
-                        listener -> {}),
-                BacklogLimits.NONE,
-                tracer,
-                meters,
-                executor);
-    }
-
     public record Stores(
             LightQueues queues,
             RetryStore retries,
@@ -97,7 +67,7 @@ public final class EventLoopDelivery {
     /** @param meters shared by all event loops */
     public EventLoopDelivery(
             Host host,
-            ConnectSettings settings,
+            DeliverySettings settings,
             Stores stores,
             BacklogLimits limits,
             Tracer tracer,

@@ -29,7 +29,7 @@ public interface GroupMember {
     }
 
     /** What the member brings from a move; null if it is new. Asked on the thread that joins. */
-    default SharedGroup.@Nullable Kept arrival() {
+    default @Nullable Kept arrival() {
         return null;
     }
 

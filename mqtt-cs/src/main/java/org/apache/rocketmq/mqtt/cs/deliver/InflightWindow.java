@@ -219,7 +219,7 @@ final class InflightWindow {
     @Nullable
     ReservedId reserved() {
         if (reserved == null && mayReserve != null) {
-            reserved = new ReservedId(context, inflight(), mayReserve, mayRetire, unused -> {
+            reserved = new ReservedId(context, inflight(), mayReserve, unused -> {
                 context.writer.add(new SessionChange.Sent(unused));
                 releaseUnsent(unused.packetId());
             });
@@ -227,7 +227,7 @@ final class InflightWindow {
         return reserved;
     }
 
-    /** To be called before anything else is resumed, if all gateways know these fields. */
+    /** To be called before anything else is resumed, if the session is stored. */
     void resumeReleases(SessionState state) {
         mayRetire = true;
         if (SessionField.RETIRED_IDS.isIn(state)) {

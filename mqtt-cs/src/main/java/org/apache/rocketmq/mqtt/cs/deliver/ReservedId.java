@@ -34,7 +34,6 @@ final class ReservedId {
     private final DeliveryContext context;
     private final Inflight inflight;
     private final BooleanSupplier isAllowed;
-    private final boolean mayRetire;
     private final Consumer<Delivery> onUnused;
 
     /** The message that has the id; null if none has. */
@@ -83,16 +82,9 @@ final class ReservedId {
 
     /**
      * @param isAllowed whether a reservation may be made, and a message be sent without a write
-     * @param mayRetire whether the session may store {@link RetiredIds}
      * @param onUnused gets an id that the client may have, for a message that is not sent
      */
-    ReservedId(
-            DeliveryContext context,
-            Inflight inflight,
-            BooleanSupplier isAllowed,
-            boolean mayRetire,
-            Consumer<Delivery> onUnused) {
-        this.mayRetire = mayRetire;
+    ReservedId(DeliveryContext context, Inflight inflight, BooleanSupplier isAllowed, Consumer<Delivery> onUnused) {
         this.context = context;
         this.inflight = inflight;
         this.isAllowed = isAllowed;
@@ -249,7 +241,7 @@ final class ReservedId {
      * Receive Maximum for ever.
      */
     private void notFound(long passed) {
-        if (!mayRetire || context.receiver.limitsResends()) {
+        if (context.receiver.limitsResends()) {
             endInherited(passed);
             return;
         }

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.time.Duration;
-import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 
 /** A group of clients with a shared subscription, as its members see it. Safe for any thread. */
@@ -32,16 +31,6 @@ public interface SharedGroup {
 
     /** The member has these messages from before its move, or from the gateway that held the group before. */
     void keeps(GroupMember member, Kept kept);
-
-    /**
-     * The messages that a member has not answered.
-     *
-     * @param move see {@code GroupMove.id}; {@link #NO_MOVE} if the member stays where it is
-     * @param again those of the messages that it must be given again
-     */
-    record Kept(long move, List<Delivery.Queued> messages, List<Delivery.Queued> again) {
-        public static final long NO_MOVE = 0;
-    }
 
     enum Reason {
         /** The message is larger than the client accepts. Other members may accept it. */

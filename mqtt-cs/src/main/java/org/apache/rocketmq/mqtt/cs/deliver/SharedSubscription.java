@@ -81,7 +81,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     /** Messages that the group gives again, see {@link #needsClaimOfGroup}. */
     private final Set<Delivery.Queued> awaited = new LinkedHashSet<>(0);
 
-    private SharedGroup.@Nullable Kept arrival;
+    private @Nullable Kept arrival;
     private @Nullable GroupMove departure;
 
     private boolean awaitsConfirmation;
@@ -540,7 +540,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     }
 
     @Override
-    public SharedGroup.@Nullable Kept arrival() {
+    public @Nullable Kept arrival() {
         return arrival;
     }
 
@@ -548,7 +548,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     public void holderLost() {
         context.execute(() -> {
             if (!closed) {
-                group.keeps(this, kept(unanswered(SharedGroup.Kept.NO_MOVE), !awaited.isEmpty()));
+                group.keeps(this, kept(unanswered(Kept.NO_MOVE), !awaited.isEmpty()));
             }
         });
     }
@@ -608,8 +608,8 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     }
 
     /** @param asksAgain whether the group must give the unsent messages again */
-    private static SharedGroup.Kept kept(GroupMove move, boolean asksAgain) {
-        return new SharedGroup.Kept(
+    private static Kept kept(GroupMove move, boolean asksAgain) {
+        return new Kept(
                 move.id(),
                 Stream.concat(
                                 move.unacknowledged().stream().map(GroupMove.Sent::source),

@@ -220,10 +220,6 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
         }
     }
 
-    boolean isAtListenerOfTenant() {
-        return !ConnectionOrigin.of(channel).tenant().isDefault();
-    }
-
     /** Continues on a new stream, which gets all that has waited. */
     void open(GatewayLink next, int id) {
         Transit waited = Objects.requireNonNull(transit);

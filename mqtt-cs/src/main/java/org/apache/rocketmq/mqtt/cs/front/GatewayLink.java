@@ -54,7 +54,6 @@ final class GatewayLink extends LinkHandler {
     private int streamsAtStop;
     private int lastStream; // wraps around, and skips the numbers in use
     private boolean frontStops;
-    private boolean knowsTenants;
 
     GatewayLink(LinkSide side, Channel channel, Router router, GatewayStates.Entry status) {
         super(side, channel);
@@ -76,8 +75,6 @@ final class GatewayLink extends LinkHandler {
             read(stream, client, frame);
         } else if (frame instanceof LinkFrame.State state) {
             change(state.availability(), state.stopMillis());
-        } else if (frame == LinkFrame.Signal.KNOWS_TENANTS) {
-            knowsTenants = true;
         }
     }
 
@@ -131,11 +128,6 @@ final class GatewayLink extends LinkHandler {
     }
 
     void open(ClientHandler client) {
-        if (!knowsTenants && client.isAtListenerOfTenant()) { // a cluster with such a gateway has no tenants
-            client.close(
-                    FrontMeters.Reason.NO_GATEWAY, "its listener has a tenant (expected: gateways that know tenants)");
-            return;
-        }
         do {
             lastStream++;
         } while (lastStream == LinkOutput.NO_STREAM || streams.containsKey(lastStream));

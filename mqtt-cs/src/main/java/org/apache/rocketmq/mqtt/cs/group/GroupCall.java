@@ -7,6 +7,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.Kept;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.jspecify.annotations.Nullable;
@@ -34,12 +35,9 @@ sealed interface GroupCall {
             boolean isExclusive,
             int priority) {}
 
-    /** From the holder, see {@link org.apache.rocketmq.mqtt.cs.deliver.GroupMember#dismiss}. For a shared subscription: the holder has given the group up. */
+    /** From the holder, see {@link org.apache.rocketmq.mqtt.cs.deliver.GroupMember#dismiss}. */
     record Dismiss(GroupName group, long member) implements GroupCall {
-        /**
-         * In place of a member: the holder has lost the group or queue. No member has this number, so earlier releases
-         * ignore it for a queue.
-         */
+        /** In place of a member: the holder has lost the group or queue, or given it up. No member has this number. */
         static final long HOLDER = 0;
     }
 
@@ -47,11 +45,11 @@ sealed interface GroupCall {
     record Leave(GroupName group, long member, boolean hasUnknownResult) implements GroupCall {}
 
     /** See {@link SharedGroup#moves}. */
-    record Moves(GroupName group, long member, SharedGroup.Kept kept, long patienceMillis, boolean hasUnknownResult)
+    record Moves(GroupName group, long member, Kept kept, long patienceMillis, boolean hasUnknownResult)
             implements GroupCall {}
 
     /** See {@link SharedGroup#keeps}. */
-    record Keeps(GroupName group, long member, SharedGroup.Kept kept) implements GroupCall {}
+    record Keeps(GroupName group, long member, Kept kept) implements GroupCall {}
 
     record Answers(GroupName group, List<Answer> answers) implements GroupCall {}
 

@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.Kept;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
 import org.apache.rocketmq.mqtt.cs.group.dispatch.ExpectedMembers;
@@ -319,7 +320,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
             // with their next list of members, and the group would stand still for up to one more second.
             // (StepBackStoriesTest#otherGatewaysTakeAGroupSoonAfterItsHolderHasGivenUpItsLease)
             if (reason == End.LEASE_LOST) {
-                remote.tellLoss();
+                remote.tellGone();
             }
             onLost.run();
         }
@@ -549,7 +550,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
                                 + loop.settings().restarts().moveTimeout().toMillis());
             }
             session.handOver(moves, dispatcher.inOrder());
-            remote.dismissAll();
+            remote.tellGone();
         }
         long expirySeconds = session.lastMemberLeft(isAbandoned);
         if (next != null) {

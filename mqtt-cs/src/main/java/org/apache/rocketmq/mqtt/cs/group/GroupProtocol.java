@@ -20,7 +20,7 @@ import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Peers;
-import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
+import org.apache.rocketmq.mqtt.cs.deliver.Kept;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.GroupMove;
 import org.apache.rocketmq.mqtt.cs.group.request.GroupAnswer;
@@ -44,8 +44,8 @@ final class GroupProtocol {
                     Reason.REJECTED,
                     Reason.EXPIRED));
 
-    private static final Codec<SharedGroup.Kept> KEPT =
-            Codec.record(SharedGroup.Kept.class, I64, listOf(GroupMove.SOURCE), listOf(GroupMove.SOURCE));
+    private static final Codec<Kept> KEPT =
+            Codec.record(Kept.class, I64, listOf(GroupMove.SOURCE), listOf(GroupMove.SOURCE));
 
     private static final Codec<GroupAnswer> ANSWER =
             Codec.numbered("answer", List.of(GroupAnswer.NO, GroupAnswer.YES, GroupAnswer.WAIT));
@@ -62,8 +62,7 @@ final class GroupProtocol {
             .add(1, QueueRequest.Inspect.class)
             .add(2, QueueRequest.Count.class)
             .add(3, QueueRequest.Declare.class, QueueSettings.FORMAT, PeerCodecs.FILTER)
-            .add(4, QueueRequest.Bind.class, PeerCodecs.FILTER)
-            .add(5, QueueRequest.Unbind.class, PeerCodecs.FILTER)
+            // The tags 4 and 5 must not be used again.
             .add(20, QueueRequest.Rebind.class, TEXT, Binding.FORMAT.list(), Binding.FORMAT.list())
             .add(6, QueueRequest.Purge.class)
             .add(7, QueueRequest.Delete.class, FLAG, FLAG, QueueSettings.FORMAT.optional())
@@ -124,7 +123,7 @@ final class GroupProtocol {
                 returns);
     }
 
-    /** Priorities of consumers and counts of returns exist only with the feature {@code FLEETS}, and have tags of their own. */
+    /** A call with priorities of consumers or counts of returns has a tag of its own. */
     private static Codec<GroupCall> callsOfQueues() {
         Codec<QueueName> queue = TEXT.as(QueueName::new, QueueName::value);
         Codec<GroupCall> plain = calls(queue, FLAG, I64).codec();

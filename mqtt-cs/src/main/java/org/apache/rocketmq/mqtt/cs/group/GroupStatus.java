@@ -26,11 +26,6 @@ public record GroupStatus(
     /** The rates follow a change within about so many seconds. */
     private static final int SMOOTHING = 10;
 
-    /** The number of {@link #waiting} messages, or its known bound. */
-    public long backlog() {
-        return waiting.value();
-    }
-
     static GroupStatus idle(GroupName name) {
         return new GroupStatus(name, 0, 0, 0, Count.UNKNOWN, 0, 0, 0);
     }

@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
+import org.apache.rocketmq.mqtt.cs.deliver.Kept;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.apache.rocketmq.mqtt.cs.group.request.GroupAnswer;
@@ -278,7 +279,7 @@ public final class LocalGroup implements SharedGroup {
     }
 
     /** See {@link GroupConnection#ask}. */
-    CompletionStage<QueueAnswer> ask(GroupMember member, long number, QueueRequest request) {
+    public CompletionStage<QueueAnswer> ask(GroupMember member, long number, QueueRequest request) {
         return Stages.start(
                 () -> connection == null ? QueueAnswer.again() : connection.ask(member, number, request),
                 loop.executor());

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
-import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
+import org.apache.rocketmq.mqtt.cs.deliver.Kept;
 import org.apache.rocketmq.mqtt.cs.group.GroupConnection.Notice;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ final class Membership {
         this.member = member;
         this.order = order;
         this.isStopped = member.joinsStopped();
-        SharedGroup.Kept arrival = member.arrival();
+        Kept arrival = member.arrival();
         if (arrival != null) {
             isRejoining = true;
             postponed.add(group -> group.keeps(member, arrival));

@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Timers;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.Kept;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Expiry;
 import org.apache.rocketmq.mqtt.cs.group.GroupCall.Answer;
@@ -225,7 +226,8 @@ final class RemoteGroup implements GroupConnection {
         } else if (call instanceof GroupCall.Give give) {
             find(give.member()).ifPresent(remote -> give(remote, give.entries()));
         } else if (call instanceof GroupCall.Dismiss dismiss
-                && (!name.isQueue() || dismiss.member() == GroupCall.Dismiss.HOLDER)) {
+                && (dismiss.member() == GroupCall.Dismiss.HOLDER || !name.isQueue())) {
+            // A holder of 2.2.0 that gives a shared subscription up names one of the members.
             lost();
         } else if (call instanceof GroupCall.Dismiss dismiss) {
             find(dismiss.member()).ifPresent(remote -> remote.member.dismiss());

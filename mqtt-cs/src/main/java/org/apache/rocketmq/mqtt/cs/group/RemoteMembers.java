@@ -233,14 +233,9 @@ final class RemoteMembers {
         }
     }
 
-    /** Lets the other gateways search the group now. Otherwise they notice within a second that it has gone. */
-    void dismissAll() {
-        gateways.values()
-                .forEach(gateway -> gateway.members.values().stream().findAny().ifPresent(Member::dismiss));
-    }
-
-    /** Tells the other gateways that this one has lost the group. Needs no answer: their next list of members is refused. */
-    void tellLoss() {
+    /** Lets the other gateways search the group now, because this one has lost it or given it up. Needs no answer:
+     * their next list of members is refused. */
+    void tellGone() {
         for (String node : gateways.keySet()) {
             var _ = peers.ask(node, new GroupCall.Dismiss(name, GroupCall.Dismiss.HOLDER));
         }

@@ -20,13 +20,12 @@ import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.group.request.GroupAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
-import org.jspecify.annotations.Nullable;
 
 /** The groups with members on this gateway, and those that it reads for members on other gateways. Safe for any thread. */
 public final class SharedGroups {
 
     private final GroupPeers peers;
-    private final @Nullable QueueFactory queues;
+    private final QueueFactory queues;
 
     private final ConcurrentHashMap<GroupName, Entry> groups = new ConcurrentHashMap<>();
     /** The results of the last {@link #count}, by the ids of the groups. */
@@ -39,12 +38,7 @@ public final class SharedGroups {
     /** @param uses number of open memberships, and 1 if members on other gateways need the group; the last closes it */
     private record Entry(LocalGroup group, int uses) {}
 
-    /** For shared subscriptions only. A gateway's own instance also opens named queues. */
-    public SharedGroups(Peers peers, Nodes nodes, Meters meters) {
-        this(peers, nodes, meters, null);
-    }
-
-    SharedGroups(Peers peers, Nodes nodes, Meters meters, @Nullable QueueFactory queues) {
+    public SharedGroups(Peers peers, Nodes nodes, Meters meters, QueueFactory queues) {
         this.peers = new GroupPeers(peers, nodes);
         this.queues = queues;
         meters.gauge("mqtt_shared_groups", () -> status().size());
@@ -86,9 +80,6 @@ public final class SharedGroups {
      * @param loop event loop for the group if this is its first member here
      */
     public LocalGroup open(GroupName name, GroupServices loop) {
-        if (name.isQueue() && queues == null) {
-            throw new IllegalArgumentException("group: " + name + " (expected: a shared subscription)");
-        }
         QueueFactory ofQueue = name.isQueue() ? queues : null;
         return groups.compute(
                         name,

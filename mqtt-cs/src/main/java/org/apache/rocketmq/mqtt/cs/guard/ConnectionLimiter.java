@@ -238,27 +238,14 @@ public final class ConnectionLimiter {
         draining = isDraining;
     }
 
-    /** Returns why a client is rejected before it is authenticated, already counted; null if it is not. */
-    public @Nullable RejectReason reasonToReject(ClientId client, String address, long now) {
-        return reasonToReject(client, true, address, now);
-    }
-
-    /** @param isTenantKnown if not, a flapping client with this id may be of another tenant, so {@link #countConnect} decides */
-    public @Nullable RejectReason reasonToReject(ClientId client, boolean isTenantKnown, String address, long now) {
-        return reasonToReject(Tenant.of(client), client, null, isTenantKnown, address, now);
-    }
-
     /**
-     * Services often share a client id, so their user tells them apart, and a flapping device does not ban them.
+     * Returns why a client is rejected before it is authenticated, already counted; null if it is not.
      *
-     * @param serviceUser null for an MQTT client
+     * @param tenant the one that the client names; failed logins count in each tenant
+     * @param serviceUser null for an MQTT client. Services often share a client id, so their user tells them apart
+     * @param checksFlapping false for a service, which a flapping device must not ban. Also false if the tenant is not
+     *     known yet: a flapping client with this id may be of another tenant, so {@link #countConnect} decides
      */
-    public @Nullable RejectReason reasonToReject(
-            ClientId client, @Nullable String serviceUser, String address, long now) {
-        return reasonToReject(Tenant.of(client), client, serviceUser, serviceUser == null, address, now);
-    }
-
-    /** @param tenant the one that the client names; failed logins count in each tenant */
     public @Nullable RejectReason reasonToReject(
             Tenant tenant,
             ClientId client,
@@ -283,10 +270,6 @@ public final class ConnectionLimiter {
     }
 
     /** Whether too many logins from the address have failed, and this client has not logged in from there before. */
-    public boolean isAddressBanned(ClientId client, @Nullable String serviceUser, String address, long now) {
-        return isAddressBanned(Tenant.of(client), client, serviceUser, address, now);
-    }
-
     public boolean isAddressBanned(
             Tenant tenant, ClientId client, @Nullable String serviceUser, String address, long now) {
         long key = keyOf(address);
@@ -295,14 +278,6 @@ public final class ConnectionLimiter {
     }
 
     /** Counts a failed authentication for the client's address. */
-    public void countAuthFailure(ClientId client, String address, long now) {
-        countAuthFailure(client, null, address, now);
-    }
-
-    public void countAuthFailure(ClientId client, @Nullable String serviceUser, String address, long now) {
-        countAuthFailure(Tenant.of(client), client, serviceUser, address, now);
-    }
-
     public void countAuthFailure(
             Tenant tenant, ClientId client, @Nullable String serviceUser, String address, long now) {
         knownClients.remove(keyOf(client, serviceUser, address));

@@ -212,8 +212,8 @@ public sealed interface LinkFrame {
         /** The front closes the client after its last bytes. This ends the stream. */
         CLOSED(16),
         /**
-         * It reads the tenant of a {@link Source}, and says so before its first {@link State}. An earlier release would take the
-         * client for one of the default tenant, so the front closes the clients of a tenant's listener without this signal.
+         * Precedes the first {@link State}. Only fronts of 2.2.0 read it: without it, they close the clients of a tenant's
+         * listener.
          */
         KNOWS_TENANTS(20);
 
@@ -244,10 +244,6 @@ public sealed interface LinkFrame {
     record Source(
             int port, String address, Payload certificate, String serverName, Tenant tenant, String certificateName) {
 
-        public Source(int port, String address, Payload certificate, String serverName, Tenant tenant) {
-            this(port, address, certificate, serverName, tenant, "");
-        }
-
         public static Source of(int port, ConnectionOrigin origin) {
             X509Certificate shown = origin.certificate();
             try {
@@ -276,7 +272,7 @@ public sealed interface LinkFrame {
         }
 
         private static Source read(ByteBuf in) {
-            return new Source(in.readInt(), readPayload(in).utf8(), readPayload(in), "", Tenant.DEFAULT);
+            return new Source(in.readInt(), readPayload(in).utf8(), readPayload(in), "", Tenant.DEFAULT, "");
         }
 
         private void write(ByteBuf out) {
@@ -288,7 +284,7 @@ public sealed interface LinkFrame {
             return !serverName.isEmpty() || !tenant.isDefault() || !certificateName.isEmpty();
         }
 
-        /** Fronts of earlier releases leave these fields out. */
+        /** A front leaves these fields out if they are empty. */
         private Source readEntrance(ByteBuf in) {
             return in.isReadable(Integer.BYTES)
                     ? new Source(

@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record LinkSecurity(String secret, @Nullable TlsFiles tls, AlsoAccepted accepted) {
 
-    public LinkSecurity(String secret, @Nullable TlsFiles tls) {
-        this(secret, tls, AlsoAccepted.NOTHING);
-    }
     /** Omits the secret. */
     @Override
     public String toString() {

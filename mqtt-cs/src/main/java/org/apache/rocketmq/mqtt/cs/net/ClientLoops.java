@@ -14,10 +14,6 @@ public final class ClientLoops implements AutoCloseable {
     private final Network network;
     private final EventLoopGroup group;
 
-    public ClientLoops(ConnectSettings settings) {
-        this(Host.system(), Network.system(), settings);
-    }
-
     public ClientLoops(Host host, Network network, ConnectSettings settings) {
         this.host = host;
         this.network = network;

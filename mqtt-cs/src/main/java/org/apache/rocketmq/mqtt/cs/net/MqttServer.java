@@ -91,7 +91,7 @@ public final class MqttServer implements AutoCloseable {
     private final Network network;
     private final ConnectSettings settings;
     private final Ports ports;
-    private final @Nullable ClientLoops sharedLoops;
+    private final ClientLoops sharedLoops;
     final NodeServices node;
     private final LocalSubscriptions subscriptions;
     private final CompletableFuture<Void> writesGivenUp = new CompletableFuture<>();
@@ -110,28 +110,19 @@ public final class MqttServer implements AutoCloseable {
     private volatile @Nullable QueueKeeper queueKeeper;
 
     /** What {@link #start} creates and {@link #close} releases. */
-    private record Resources(Transports transports, EventLoopGroup acceptor, ClientLoops workers) {}
+    private record Resources(Transports transports, EventLoopGroup acceptor) {}
 
     private record Fronts(LinkAcceptor links, StreamPipeline streams) {}
 
-    /** A server with event loops of its own. */
-    public MqttServer(ConnectSettings settings, Ports ports) {
-        this(settings, ports, null);
-    }
-
     /** @param sharedLoops serve others too, so they keep running when the server is closed */
-    public MqttServer(ConnectSettings settings, Ports ports, @Nullable ClientLoops sharedLoops) {
-        this(settings, ports, sharedLoops, DevicePorts.NONE, AutoSubscriptions.NONE);
-    }
-
     public MqttServer(
             ConnectSettings settings,
             Ports ports,
-            @Nullable ClientLoops sharedLoops,
+            ClientLoops sharedLoops,
             DevicePorts devices,
             AutoSubscriptions autoSubscriptions) {
-        this.host = sharedLoops == null ? Host.system() : sharedLoops.host();
-        this.network = sharedLoops == null ? Network.system() : sharedLoops.network();
+        this.host = sharedLoops.host();
+        this.network = sharedLoops.network();
         this.listening = new ServerSockets(host, network);
         this.linkedFronts = new LinkedFronts(host, !settings.listeners().isEmpty());
         this.sharedLoops = sharedLoops;
@@ -161,9 +152,8 @@ public final class MqttServer implements AutoCloseable {
     public void start() {
         Transports transports = new Transports(host, protocols.keySet(), settings.maxPacketSize(), ports.meters());
         EventLoopGroup acceptor = network.newLoops(1, "mqtt-acceptor");
-        resources = new Resources(
-                transports, acceptor, sharedLoops == null ? new ClientLoops(host, network, settings) : sharedLoops);
-        EventLoopGroup workers = resources.workers.group();
+        resources = new Resources(transports, acceptor);
+        EventLoopGroup workers = sharedLoops.group();
         workers.forEach(loop -> loops.put(loop, new EventLoopServices(node, loop)));
         ServerBootstrap bootstrap = bootstrap(acceptor, workers);
         protocols.forEach((each, protocol) -> {
@@ -205,7 +195,7 @@ public final class MqttServer implements AutoCloseable {
             Arrival.prepare(host);
             fronts = new Fronts(
                     new LinkAcceptor(
-                            host, network, security, streams, linkedFronts, started.workers.group(), ports.meters()),
+                            host, network, security, streams, linkedFronts, sharedLoops.group(), ports.meters()),
                     streams);
             return fronts.links.bind(address, started.acceptor);
         } catch (GatewayException e) {
@@ -393,9 +383,6 @@ public final class MqttServer implements AutoCloseable {
                 "some sessions or wills were not stored");
         listening.closeUdp();
         Blocking.shutDown(host, current.acceptor);
-        if (sharedLoops == null) {
-            current.workers.close();
-        }
     }
 
     /** The metadata can store nothing more, so {@link #close} does not wait for its writes. Any thread may call it. */

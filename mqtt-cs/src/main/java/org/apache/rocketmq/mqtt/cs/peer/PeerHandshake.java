@@ -25,7 +25,7 @@ public record PeerHandshake(
     private static final byte BY_CALLER = 1;
     private static final byte BY_CALLED = 2;
 
-    /** Fronts of earlier releases compute proofs too, so this does not follow the version of a protocol. */
+    /** The links of fronts use the same proofs, so this does not follow the version of either protocol. */
     private static final byte FORMAT = 1;
 
     /** Between two gateways. */

@@ -34,31 +34,6 @@ public record PeerSettings(
         lease = lease.compareTo(silence) < 0 ? silence : lease;
     }
 
-    public PeerSettings(
-            String host,
-            int port,
-            String advertised,
-            String secret,
-            Duration askTimeout,
-            Duration silence,
-            Duration handshakeTimeout,
-            @Nullable TlsFiles tls,
-            Duration lease) {
-        this(host, port, advertised, secret, askTimeout, silence, handshakeTimeout, tls, lease, AlsoAccepted.NOTHING);
-    }
-
-    public PeerSettings(
-            String host,
-            int port,
-            String advertised,
-            String secret,
-            Duration askTimeout,
-            Duration silence,
-            Duration handshakeTimeout,
-            @Nullable TlsFiles tls) {
-        this(host, port, advertised, secret, askTimeout, silence, handshakeTimeout, tls, silence);
-    }
-
     /** With the default times. */
     public PeerSettings(String host, int port, String advertised, String secret, @Nullable TlsFiles tls) {
         this(
@@ -69,7 +44,9 @@ public record PeerSettings(
                 Duration.ofMillis(1_500),
                 Duration.ofSeconds(3),
                 Duration.ofSeconds(3),
-                tls);
+                tls,
+                Duration.ZERO,
+                AlsoAccepted.NOTHING);
     }
 
     public PeerSettings withLease(Duration time) {

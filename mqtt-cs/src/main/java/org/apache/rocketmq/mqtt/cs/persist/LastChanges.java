@@ -41,12 +41,11 @@ public record LastChanges(long epoch, List<SessionChange> changes, long disconne
     /** The only change after a DISCONNECT that sets the session expiry to 0. */
     public static final SessionChange SESSION_ENDS = new SessionChange.ExpiresAfter(0);
 
-    /** Also the empty answer of a gateway of an earlier release. */
+    /** Travels as an empty answer. */
     public static final LastChanges NONE = new LastChanges(0, List.of());
 
     /**
-     * An answer in place of the changes: the old connection waits for {@link HeldSends}. Earlier releases never get it,
-     * because no messages are held while one of them runs.
+     * An answer in place of the changes: the old connection waits for {@link HeldSends}.
      */
     public static final Payload ASK_AGAIN = Payload.of(new byte[] {0});
 

@@ -58,7 +58,7 @@ final class InflightNotes {
         return unseen;
     }
 
-    /** A rejection needs no note, as in earlier releases. */
+    /** A stored death without a note is a rejection. */
     void died(GroupMessage message, Death death) {
         if (death != Death.REJECTED) {
             put(message, death.name());

@@ -29,7 +29,6 @@ import org.apache.rocketmq.mqtt.cs.group.GroupName;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.apache.rocketmq.mqtt.cs.group.LocalGroup;
 import org.apache.rocketmq.mqtt.cs.group.OrderBy;
-import org.apache.rocketmq.mqtt.cs.group.QueueGroup;
 import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 import org.apache.rocketmq.mqtt.cs.group.request.GroupAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
@@ -224,7 +223,7 @@ public final class QueueMember implements GroupMember {
         if (result.isDone()) {
             return;
         }
-        CompletionStage<?> _ = QueueGroup.ask(group, this, number, request)
+        CompletionStage<?> _ = group.ask(this, number, request)
                 .whenCompleteAsync(
                         (answer, fault) -> {
                             if (fault == null && answer.result() != QueueAnswer.Result.AGAIN) {

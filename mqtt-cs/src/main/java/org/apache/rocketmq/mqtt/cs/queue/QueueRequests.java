@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.port.RouteLookup;
 import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
@@ -19,7 +18,6 @@ import org.apache.rocketmq.mqtt.common.internal.queue.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
@@ -156,18 +154,11 @@ public final class QueueRequests implements GroupRules {
         QueueDefinition queue = session.definition();
         if (queue == null) {
             return request instanceof QueueRequest.Declare declare
-                    ? change(
-                            declare.binding(),
-                            now -> new QueueDefinition(declare.settings(), List.of(declare.binding()), List.of()))
+                    ? paused(() -> session.declare(declare.settings(), declare.binding()))
+                            .thenCompose(done -> uncounted(Result.DONE))
                     : CompletableFuture.completedStage(QueueAnswer.NOT_FOUND);
         } else if (request instanceof QueueRequest.Inspect) {
             return uncounted(dismissed.contains(member) ? Result.IN_USE : Result.DONE);
-        } else if (request instanceof QueueRequest.Bind bind) {
-            return bind(queue, bind.filter());
-        } else if (request instanceof QueueRequest.Unbind unbind) {
-            return queue.bindings().contains(unbind.filter())
-                    ? change(unbind.filter(), now -> queue.unbound(unbind.filter(), now))
-                    : uncounted(Result.DONE);
         } else if (request instanceof QueueRequest.Rebind rebind) {
             return rebind(queue, rebind);
         } else if (request instanceof QueueRequest.Flush) {
@@ -218,17 +209,8 @@ public final class QueueRequests implements GroupRules {
         return Math.max(0, DeliveryReport.inflightCount(session.delivery()) - dispatcher.held() - session.dyingCount());
     }
 
-    private CompletionStage<QueueAnswer> bind(QueueDefinition queue, TopicFilter filter) {
-        if (queue.bindings().contains(filter)) {
-            return uncounted(Result.DONE);
-        }
-        return isFull(queue, queue.bindings().size())
-                ? uncounted(Result.OVER_LIMIT)
-                : change(filter, now -> queue.bound(filter, now));
-    }
-
-    private boolean isFull(QueueDefinition queue, long bindings) {
-        return bindings > session.loop.settings().maxSubscriptionsPerClient() || queue.isFull();
+    private boolean isFull(QueueDefinition queue) {
+        return ownIn(queue.ways()) > session.loop.settings().maxSubscriptionsPerClient() || queue.isFull();
     }
 
     /** The exchanges limit the bindings between them, so only those of the queue itself can be too many. */
@@ -236,7 +218,7 @@ public final class QueueRequests implements GroupRules {
         List<Binding> ways = request.applyTo(queue.ways());
         if (ways == null || request.isEmpty()) {
             return uncounted(ways == null ? Result.CHANGED : Result.DONE);
-        } else if (ownIn(ways) > ownIn(queue.ways()) && isFull(queue, ownIn(queue.ways()))) {
+        } else if (ownIn(ways) > ownIn(queue.ways()) && isFull(queue)) {
             return uncounted(Result.OVER_LIMIT);
         }
         List<Binding> leaving = request.removed().stream()
@@ -290,10 +272,6 @@ public final class QueueRequests implements GroupRules {
 
     private static long ownIn(List<Binding> ways) {
         return ways.stream().filter(Binding::isOfQueue).count();
-    }
-
-    private CompletionStage<QueueAnswer> change(TopicFilter filter, Function<StartPoint, QueueDefinition> changed) {
-        return paused(() -> session.change(filter, changed)).thenCompose(done -> uncounted(Result.DONE));
     }
 
     /** A message that an old binding delivered meanwhile would come again for a new one. */

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
 import org.apache.rocketmq.mqtt.common.internal.backlog.QueueBacklog;
@@ -24,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition.Gap;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition.Span;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueuePolicy;
+import org.apache.rocketmq.mqtt.common.internal.queue.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -59,7 +59,7 @@ final class QueueSession extends GroupSession {
     /** A count is not used for longer, since its messages may expire. */
     private static final long COUNT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Earlier releases store it. */
+    /** Stored queues may still have such pseudo filters, which mean nothing. */
     private static final String OBSOLETE_FILTER = QueueDefinition.IN_USE + "-until/";
 
     /** Completes when the messages that were in flight wait for members again. */
@@ -377,17 +377,10 @@ final class QueueSession extends GroupSession {
                 .thenApply(isComplete -> new QueueCounter.Total(unread.messages(), isComplete));
     }
 
-    /** Changes the definition at the present end of the logs, for a filter that is bound from then on or until then. */
-    CompletionStage<Void> change(TopicFilter filter, Function<StartPoint, QueueDefinition> changed) {
-        return content == null
-                ? declare(filter, changed)
-                : addRoute(filter).thenCompose(added -> now(filter)).thenCompose(now -> store(changed.apply(now), now));
-    }
-
     /** Publishers take the route of a new queue for the queue, so it is stored before they see the route. */
-    private CompletionStage<Void> declare(TopicFilter filter, Function<StartPoint, QueueDefinition> declared) {
+    CompletionStage<Void> declare(QueueSettings settings, TopicFilter filter) {
         return whileReading(queues.startPointBeforeRoute(filter))
-                .thenCompose(from -> store(declared.apply(from), from))
+                .thenCompose(from -> store(new QueueDefinition(settings, List.of(filter), List.of()), from))
                 .thenCompose(stored -> whileReading(addRoute(filter).thenCompose(added -> queues.routeAdded(filter))));
     }
 

@@ -6,6 +6,7 @@ import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
 import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.codec.IncompletePackets;
 import org.apache.rocketmq.mqtt.cs.codec.PublishTurns;
+import org.apache.rocketmq.mqtt.cs.deliver.DeliverySettings;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.apache.rocketmq.mqtt.cs.guard.PublishThrottle;
@@ -37,7 +38,7 @@ public record EventLoopServices(
                 executor,
                 new EventLoopDelivery(
                         node.host(),
-                        node.settings(),
+                        DeliverySettings.of(node.settings()),
                         new EventLoopDelivery.Stores(
                                 node.ports().queues(),
                                 node.events().reporting(node.ports().retries()),

@@ -14,7 +14,6 @@ import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.access.LateChecks;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
-import org.apache.rocketmq.mqtt.cs.group.QueueGroup;
 import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
 import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
@@ -47,21 +46,14 @@ public record NodeServices(
         PendingWrites pendingWrites,
         ConnectionLimiter connectionLimiter,
         OverloadMonitor overload,
-        Internals internals,
+        SubscriptionContext.Shared subscriptions,
+        PublishServices publishing,
         Succession succession,
         SessionSurvey survey,
         Rechecks rechecks,
         NodeEvents events,
         Observation observer,
         TenantRates rates) {
-
-    /** Not public, because plug-ins must not reach these types. */
-    record Internals(SubscriptionContext.Shared subscriptions, PublishServices publishing) {}
-
-    /** With only what MQTT itself offers. */
-    public static NodeServices of(Host host, ConnectSettings settings, Ports ports) {
-        return of(host, settings, ports, DevicePorts.NONE, AutoSubscriptions.NONE);
-    }
 
     public static NodeServices of(
             Host host,
@@ -101,7 +93,7 @@ public record NodeServices(
                 PluginSessions.complete(ports.sessions()),
                 new SubscriptionMemory(Runtime.getRuntime().maxMemory() / 2));
         SharedGroups groups =
-                QueueGroup.newGroups(ports.peers(), ports.nodes(), ports.meters(), QueueRequests::withSession);
+                new SharedGroups(ports.peers(), ports.nodes(), ports.meters(), QueueRequests::withSession);
         LeaseWaiters leaseWaiters = new LeaseWaiters(host, ports.nodes());
         return new NodeServices(
                 host,
@@ -122,11 +114,9 @@ public record NodeServices(
                 pendingWrites,
                 connectionLimiter,
                 overload,
-                new Internals(
-                        new SubscriptionContext.Shared(
-                                host, settings, ports, devices, groups, subscribeChecks, meters.subscriptions),
-                        new PublishServices(
-                                settings, ports, store, permissions, leaseWaiters, meters.publishes, observer)),
+                new SubscriptionContext.Shared(
+                        host, settings, ports, devices, groups, subscribeChecks, meters.subscriptions),
+                new PublishServices(settings, ports, store, permissions, leaseWaiters, meters.publishes, observer),
                 new Succession(ports, registry, permissions, subscribeChecks, lateChecks),
                 survey,
                 Rechecks.of(registry, lateChecks, survey, devices.tenants()),
@@ -136,7 +126,7 @@ public record NodeServices(
     }
 
     SubscribeChecks subscribeChecks() {
-        return internals.subscriptions().checks();
+        return subscriptions.checks();
     }
 
     Sessions sessions() {

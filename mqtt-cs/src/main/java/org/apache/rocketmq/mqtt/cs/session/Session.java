@@ -146,7 +146,7 @@ final class Session {
         SubscriptionContext context = new SubscriptionContext(
                 connection,
                 ownership.owner(),
-                node.internals().subscriptions(),
+                node.subscriptions(),
                 loop::forGroups,
                 delivery,
                 writer,
@@ -157,7 +157,7 @@ final class Session {
 
         this.publishes = new PublishFlow(
                 connection,
-                node.internals().publishing(),
+                node.publishing(),
                 new RegisteredClaim(ownership.slot(), node.takeovers(), loop.executor()),
                 writer,
                 delivery,

@@ -114,8 +114,8 @@ final class Succession {
      */
     CompletionStage<Outcome> decide(Person next, Occupied session, SessionOwner asking) {
         Person holder = session.holder();
-        // An earlier release has stored the session, or an operator has prepared it for a device that was never
-        // connected. The first login gets a prepared session.
+        // The session was stored before sessions had holders, or an operator has prepared it for a device that was
+        // never connected. The first login gets a prepared session.
         if (holder == null) {
             return SessionField.NEVER_CONNECTED.isIn(session.state())
                     ? completedStage(Outcome.GRANTED)

@@ -22,9 +22,9 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
-import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.ClockedHost;
 import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ final class PermissionsTest {
     private final AtomicLong clock = new AtomicLong();
     private final Permissions permissions = new Permissions(
             new ClockedHost(clock::get),
-            ClientLimits.DEFAULTS,
+            TestSettings.CLIENT_LIMITS,
             denials,
             ReplyProofs.local(),
             ClientEvents.UNUSED,
@@ -146,7 +146,7 @@ final class PermissionsTest {
     void closesEventsOfClientsWithoutRules() {
         Permissions open = new Permissions(
                 new ClockedHost(clock::get),
-                ClientLimits.DEFAULTS,
+                TestSettings.CLIENT_LIMITS,
                 Authorizer.OPEN,
                 ReplyProofs.local(),
                 ClientEvents.UNUSED,

@@ -27,7 +27,7 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.LoginRules;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -146,7 +146,7 @@ final class StoredRulesTest {
         Message message = new Message(tenant.qualify(new TopicName("b")), Payload.EMPTY, QOS, false, null);
         return new Permissions(
                         Host.system(),
-                        ConnectSettings.builder().build().clientLimits(),
+                        TestSettings.CLIENT_LIMITS,
                         rules,
                         ReplyProofs.local(),
                         ClientEvents.UNUSED,

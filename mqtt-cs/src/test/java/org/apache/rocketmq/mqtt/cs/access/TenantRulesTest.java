@@ -26,7 +26,7 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.LoginRules;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.auth.AnonymousAuthenticator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -46,7 +46,7 @@ final class TenantRulesTest {
     private Permissions permissions(Authorizer authorizer) {
         return new Permissions(
                 Host.system(),
-                ConnectSettings.builder().build().clientLimits(),
+                TestSettings.CLIENT_LIMITS,
                 authorizer,
                 ReplyProofs.local(),
                 ClientEvents.UNUSED,
@@ -131,8 +131,7 @@ final class TenantRulesTest {
 
     @Test
     void limitsCountTheLocalName() {
-        String longest = "a"
-                + "/a".repeat(ConnectSettings.builder().build().clientLimits().maxTopicLevels() - 1);
+        String longest = "a" + "/a".repeat(TestSettings.CLIENT_LIMITS.maxTopicLevels() - 1);
 
         assertThat(publish(anna(ACME), longest)).isNull();
         assertThat(publish(anna(ACME), longest + "/a"))

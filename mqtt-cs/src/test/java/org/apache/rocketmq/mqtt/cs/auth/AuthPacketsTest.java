@@ -26,10 +26,10 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.auth.AuthPackets.Answer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,9 +47,9 @@ final class AuthPacketsTest {
     Path folder = Path.of("");
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway gateway = new TestGateway(fakes, TestSettings.defaults());
     private final ManualScheduler rounds = new ManualScheduler();
-    private final AuthenticatorChain chain = new AuthenticatorChain(fakes.meters);
+    private final AuthenticatorChain chain = TestChains.empty(fakes.meters);
     private final ScramClient alice = new ScramClient("alice", "secret");
 
     @BeforeEach
@@ -73,7 +73,10 @@ final class AuthPacketsTest {
                 "sub",
                 "",
                 true,
-                1);
+                1,
+                "",
+                JwtSettings.MissingUser.REFUSE,
+                "");
         chain.then("jwt", new JwtAuthenticator(Host.system(), tokens, rounds, fakes.meters), true)
                 .then(
                         "file",

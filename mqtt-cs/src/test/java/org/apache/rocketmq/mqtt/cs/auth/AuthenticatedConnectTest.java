@@ -21,10 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,9 +37,9 @@ final class AuthenticatedConnectTest {
     Path folder = Path.of("");
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway gateway = new TestGateway(fakes, TestSettings.defaults());
     private final ManualScheduler rounds = new ManualScheduler();
-    private final AuthenticatorChain chain = new AuthenticatorChain(fakes.meters);
+    private final AuthenticatorChain chain = TestChains.empty(fakes.meters);
 
     @BeforeEach
     void build() throws IOException {
@@ -61,7 +61,10 @@ final class AuthenticatedConnectTest {
                 "sub",
                 "cid",
                 true,
-                1);
+                1,
+                "",
+                JwtSettings.MissingUser.REFUSE,
+                "");
         chain.then("jwt", new JwtAuthenticator(Host.system(), tokens, rounds, fakes.meters), true)
                 .then(
                         "file",

@@ -31,7 +31,7 @@ final class AuthenticatorChainTest {
     private static final Verdict YES = new Accepted("somebody");
 
     private final CountingMeters meters = new CountingMeters();
-    private final AuthenticatorChain chain = new AuthenticatorChain(meters);
+    private final AuthenticatorChain chain = TestChains.empty(meters);
     private final List<String> asked = new ArrayList<>();
 
     private Authenticator returning(String name, Verdict verdict) {
@@ -119,7 +119,7 @@ final class AuthenticatorChainTest {
     void refusesTheClientIfAnAuthenticatorReturnsNull() {
         chain.then("a", credentials -> CompletableFuture.completedStage(null), true)
                 .then("anonymous", new AnonymousAuthenticator(), false);
-        AuthenticatorChain other = new AuthenticatorChain(meters)
+        AuthenticatorChain other = TestChains.empty(meters)
                 .then("b", credentials -> null, true)
                 .then("anonymous", new AnonymousAuthenticator(), false);
 

@@ -54,7 +54,7 @@ final class HmacAuthenticatorTest {
 
     @Test
     void refusesAllOtherClientsAsTheOnlyAuthenticator() {
-        AuthenticatorChain chain = new AuthenticatorChain(new CountingMeters()).then("hmac", authenticator, true);
+        AuthenticatorChain chain = TestChains.empty(new CountingMeters()).then("hmac", authenticator, true);
 
         assertThat(TestCredentials.verdict(chain, TestCredentials.by("key-test", "User", PASSWORD)))
                 .isEqualTo(TestCredentials.BAD);

@@ -65,7 +65,7 @@ final class HttpAuthenticatorTest {
     private HttpAuthenticator open(URI url, Duration timeout, int maxPending, Duration remembered) {
         return new HttpAuthenticator(
                 new ClockedHost(() -> NOW, nanos::get),
-                new HttpAuthSettings(url, "t0ken", timeout, maxPending, remembered),
+                new HttpAuthSettings(url, "t0ken", timeout, maxPending, remembered, "", ""),
                 meters);
     }
 
@@ -262,7 +262,7 @@ final class HttpAuthenticatorTest {
     /** Otherwise each request would fail later. */
     @Test
     void refusesAnInvalidTokenAtTheStartWithoutShowingIt() {
-        HttpAuthSettings settings = new HttpAuthSettings(service.url(), "hu\nsh", PATIENCE, 1, PATIENCE);
+        HttpAuthSettings settings = new HttpAuthSettings(service.url(), "hu\nsh", PATIENCE, 1, PATIENCE, "", "");
 
         assertThatThrownBy(() -> new HttpAuthenticator(Host.system(), settings, meters))
                 .isInstanceOf(GatewayException.class)
@@ -280,7 +280,7 @@ final class HttpAuthenticatorTest {
 
     @Test
     void toStringOmitsTheSecret() {
-        assertThat(new HttpAuthSettings(service.url(), "t0ken", PATIENCE, 1, PATIENCE).toString())
+        assertThat(new HttpAuthSettings(service.url(), "t0ken", PATIENCE, 1, PATIENCE, "", "").toString())
                 .doesNotContain("t0ken");
     }
 }

@@ -88,7 +88,10 @@ final class JwtAuthenticatorTest {
                 userClaim,
                 clientClaim,
                 requireExpiry,
-                1);
+                1,
+                "",
+                JwtSettings.MissingUser.REFUSE,
+                "");
     }
 
     private Verdict verdict(String token) throws IOException {
@@ -394,7 +397,23 @@ final class JwtAuthenticatorTest {
 
     @Test
     void toStringOmitsTheSecret() {
-        assertThat(new JwtSettings(from, ALL, "hush", null, null, Duration.ZERO, "", "", "sub", "", true, 1).toString())
+        assertThat(new JwtSettings(
+                                from,
+                                ALL,
+                                "hush",
+                                null,
+                                null,
+                                Duration.ZERO,
+                                "",
+                                "",
+                                "sub",
+                                "",
+                                true,
+                                1,
+                                "",
+                                JwtSettings.MissingUser.REFUSE,
+                                "")
+                        .toString())
                 .doesNotContain("hush");
     }
 }

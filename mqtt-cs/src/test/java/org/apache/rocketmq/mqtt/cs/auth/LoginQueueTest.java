@@ -16,10 +16,10 @@ import org.apache.rocketmq.mqtt.common.internal.access.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.access.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,7 +31,7 @@ final class LoginQueueTest {
     private static final String ADDRESS = "198.51.100.9";
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway gateway = new TestGateway(fakes, TestSettings.defaults());
     private final VerifierPool<Verdict> pool = new VerifierPool<>(
             Host.system(), "password", VerifierPool.Order.NEWEST_FIRST, VerifierPool.Limits.of(1), fakes.meters);
     private final Semaphore hashes = new Semaphore(0);
@@ -65,7 +65,7 @@ final class LoginQueueTest {
 
     @BeforeEach
     void occupyTheThread() {
-        fakes.authenticator = new AuthenticatorChain(fakes.meters).then("file", new Passwords(), true);
+        fakes.authenticator = TestChains.empty(fakes.meters).then("file", new Passwords(), true);
         logIn("first");
     }
 

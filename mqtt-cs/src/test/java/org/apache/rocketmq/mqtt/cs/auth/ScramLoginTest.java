@@ -37,7 +37,7 @@ final class ScramLoginTest {
     Path folder = Path.of("");
 
     private final CountingMeters meters = new CountingMeters();
-    private final AuthenticatorChain chain = new AuthenticatorChain(meters);
+    private final AuthenticatorChain chain = TestChains.empty(meters);
 
     @BeforeEach
     void open() throws IOException {

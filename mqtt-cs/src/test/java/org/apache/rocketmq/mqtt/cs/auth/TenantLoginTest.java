@@ -42,7 +42,6 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits.Ban;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
@@ -51,6 +50,7 @@ import org.apache.rocketmq.mqtt.cs.Hmac;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,7 +70,7 @@ final class TenantLoginTest {
     private final AccessFeed feed = store.newFeed();
     private final Tenants tenants = Tenants.of(feed);
     private final FakePorts fakes = new FakePorts();
-    private final AuthenticatorChain chain = new AuthenticatorChain(fakes.meters);
+    private final AuthenticatorChain chain = TestChains.empty(fakes.meters);
     private final List<RefusedConnection> refused = new ArrayList<>();
     private final List<Predicate<String>> changes = new ArrayList<>();
     private final TestGateway gateway = gateway();
@@ -97,11 +97,11 @@ final class TenantLoginTest {
                 return false;
             }
         };
-        ConnectionLimits usual = ConnectionLimits.DEFAULT;
+        ConnectionLimits usual = TestSettings.CONNECTION_LIMITS;
         Ban flapping = new Ban(3, Duration.ofMinutes(1), Duration.ofMinutes(1));
         return new TestGateway(
                 fakes,
-                ConnectSettings.builder()
+                TestSettings.defaults()
                         .with(s -> s.connectionLimits =
                                 new ConnectionLimits(0, 0, usual.perAddress(), flapping, usual.failures())));
     }

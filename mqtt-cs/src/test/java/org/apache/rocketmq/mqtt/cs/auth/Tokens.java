@@ -79,7 +79,10 @@ final class Tokens {
                 "sub",
                 "",
                 true,
-                1);
+                1,
+                "",
+                JwtSettings.MissingUser.REFUSE,
+                "");
     }
 
     static JwtAuthenticator authenticator(JwtSettings settings, Scheduler scheduler, Meters meters, Instant now) {

@@ -32,9 +32,9 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
 import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.ChallengeAuthenticator;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,7 +186,7 @@ final class ConnAck5ConformanceTest {
 
     @Test
     void refusesPacketsAboveItsMaximumPacketSize_MQTT5_3_2_2_15() {
-        try (TestGateway small = new TestGateway(ConnectSettings.builder().with(s -> s.maxPacketSize = 100))) {
+        try (TestGateway small = new TestGateway(TestSettings.defaults().with(s -> s.maxPacketSize = 100))) {
             assertThat(answerTo(small, connect("c"))).contains("maximumPacketSize=100");
             TestClient client = connected(small, connect("c"));
             client.send(publish("a", "x".repeat(94), 1, 1));
@@ -230,7 +230,7 @@ final class ConnAck5ConformanceTest {
 
     @Test
     void tellsTheKeepAliveThatItUses_MQTT5_3_2_2_21() {
-        try (TestGateway impatient = new TestGateway(ConnectSettings.builder().with(s -> s.maxKeepAliveSeconds = 10))) {
+        try (TestGateway impatient = new TestGateway(TestSettings.defaults().with(s -> s.maxKeepAliveSeconds = 10))) {
             TestClient client = impatient.open();
             client.send(connect(CLEAN_START, 60, properties(), text("c")));
             assertThat(received(client)).singleElement().asString().contains("serverKeepAlive=10");

@@ -34,11 +34,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -219,7 +219,7 @@ final class ConnectOptions5ConformanceTest {
         authorizer.closed.add("closed");
         FakePorts fakes = new FakePorts();
         fakes.authorizer = authorizer;
-        try (TestGateway guarded = new TestGateway(fakes, ConnectSettings.builder())) {
+        try (TestGateway guarded = new TestGateway(fakes, TestSettings.defaults())) {
             explainsNoProblems(connected(guarded, connect("c", requestProblemInformation(0))));
         }
     }

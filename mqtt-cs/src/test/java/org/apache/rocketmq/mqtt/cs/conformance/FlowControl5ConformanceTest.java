@@ -26,11 +26,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
-import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,10 +44,9 @@ final class FlowControl5ConformanceTest {
 
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway =
-            new TestGateway(fakes, ConnectSettings.builder().with(s -> {
+            new TestGateway(fakes, TestSettings.defaults().with(s -> {
                 s.maxUnansweredPublishes = MOST_FROM_CLIENT;
-                s.protocol =
-                        new ProtocolOptions(ProtocolOptions.AliasOffer.AUTO, false, false, false, MOST_FROM_CLIENT);
+                s.receiveMaximum = MOST_FROM_CLIENT;
             }));
 
     @AfterEach

@@ -10,10 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
-import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,9 +20,8 @@ import org.junit.jupiter.api.Test;
 @AlsoWithMoves
 final class MergedOverlaps5ConformanceTest {
 
-    private final TestGateway gateway = new TestGateway(ConnectSettings.builder()
-            .with(settings ->
-                    settings.protocol = new ProtocolOptions(ProtocolOptions.AliasOffer.AUTO, false, false, true, 64)));
+    private final TestGateway gateway =
+            new TestGateway(TestSettings.defaults().with(settings -> settings.mergesOverlaps = true));
 
     @AfterEach
     void everythingIsGivenBack() {

@@ -19,9 +19,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -126,7 +126,7 @@ final class PacketSize5ConformanceTest {
     @ParameterizedTest
     @CsvSource({"0,true", "1,false"})
     void acceptsPacketsUpToItsOwnLimit(int more, boolean accepted) {
-        int limit = ConnectSettings.builder().build().maxPacketSize();
+        int limit = TestSettings.defaults().maxPacketSize;
         int payload = limit - publish("a", "x".repeat(limit - 100)).length + limit - 100;
         publisher.send(publish("a", "x".repeat(payload + more)));
         assertThat(publisher.isOpen()).isEqualTo(accepted);

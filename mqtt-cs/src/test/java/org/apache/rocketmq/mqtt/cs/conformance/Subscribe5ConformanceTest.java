@@ -22,11 +22,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +45,7 @@ final class Subscribe5ConformanceTest {
 
     private TestGateway gateway() {
         fakes.authorizer = denials;
-        return new TestGateway(fakes, ConnectSettings.builder().with(s -> s.maxSubscriptionsPerClient = 3));
+        return new TestGateway(fakes, TestSettings.defaults().with(s -> s.maxSubscriptionsPerClient = 3));
     }
 
     @AfterEach

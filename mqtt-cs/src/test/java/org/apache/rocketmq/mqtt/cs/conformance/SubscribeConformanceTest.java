@@ -13,9 +13,9 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.unsubscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,8 +103,7 @@ final class SubscribeConformanceTest {
 
     @Test
     void returnsACodeForEachFilter_MQTT_3_8_4_5() {
-        try (TestGateway strict =
-                new TestGateway(ConnectSettings.builder().with(s -> s.maxSubscriptionsPerClient = 2))) {
+        try (TestGateway strict = new TestGateway(TestSettings.defaults().with(s -> s.maxSubscriptionsPerClient = 2))) {
             TestClient greedy = strict.connect("c");
             greedy.send(frame(0x82, number(1), text("a"), bytes(2), text("b"), bytes(1), text("c"), bytes(0)));
             assertThat(greedy.received()).containsExactly("SUBACK 1 [2, 1, 128]");

@@ -17,10 +17,10 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,7 +119,7 @@ final class TopicAlias5ConformanceTest {
     void aRefusedMessageSetsItsAlias() {
         DenyingAuthorizer denials = new DenyingAuthorizer();
         gateway.fakes.authorizer = denials;
-        try (TestGateway strict = new TestGateway(gateway.fakes, ConnectSettings.builder())) {
+        try (TestGateway strict = new TestGateway(gateway.fakes, TestSettings.defaults())) {
             TestClient client = connected(strict, connect("c"));
             denials.closed.add("a");
             client.send(publish("a", "1", 1, 7, topicAlias(1)));

@@ -18,12 +18,11 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
-import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +30,7 @@ final class ConnectHandlerTest {
 
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway =
-            new TestGateway(fakes, ConnectSettings.builder().with(s -> s.connectTimeout = Duration.ofSeconds(10)));
+            new TestGateway(fakes, TestSettings.defaults().with(s -> s.connectTimeout = Duration.ofSeconds(10)));
     private final TestClient client = gateway.open();
 
     @AfterEach
@@ -296,7 +295,7 @@ final class ConnectHandlerTest {
 
     @Test
     void limitsTheKeepAlive() {
-        try (TestGateway strict = new TestGateway(ConnectSettings.builder().with(s -> s.maxKeepAliveSeconds = 10))) {
+        try (TestGateway strict = new TestGateway(TestSettings.defaults().with(s -> s.maxKeepAliveSeconds = 10))) {
             TestClient silent = strict.connect("c");
             strict.pass(Duration.ofSeconds(14));
             assertThat(silent.isOpen()).isTrue();
@@ -349,10 +348,7 @@ final class ConnectHandlerTest {
         rules.closed.add("status");
         FakePorts guarded = new FakePorts();
         guarded.authorizer = rules;
-        ProtocolOptions dropsDenied =
-                new ProtocolOptions(ProtocolOptions.AliasOffer.AUTO, false, false, false, 64, false, true, false, 0);
-        try (TestGateway lenient =
-                new TestGateway(guarded, ConnectSettings.builder().with(s -> s.protocol = dropsDenied))) {
+        try (TestGateway lenient = new TestGateway(guarded, TestSettings.defaults())) {
             TestClient client = lenient.connect(Bytes.connectWithWill("c", "status", "gone"));
             rules.closed.clear();
 

@@ -15,9 +15,9 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,7 +30,7 @@ final class RefusedConnectsTest implements TrafficObserver {
 
     private final List<RefusedConnection> refused = new ArrayList<>();
     private final TestGateway gateway =
-            new TestGateway(ConnectSettings.builder().with(settings -> settings.maxConnections = 1));
+            new TestGateway(TestSettings.defaults().with(settings -> settings.maxConnections = 1));
 
     @BeforeEach
     void observe() {

@@ -17,12 +17,12 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits.Ban;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,9 +37,9 @@ final class RejectedConnectTest {
     private final AtomicInteger asked = new AtomicInteger();
     private final TestGateway gateway = new TestGateway(
             fakes,
-            ConnectSettings.builder()
-                    .with(s -> s.connectionLimits =
-                            new ConnectionLimits(0, 10_000, ConnectionLimits.DEFAULT.perAddress(), THRICE, THRICE)));
+            TestSettings.defaults()
+                    .with(s -> s.connectionLimits = new ConnectionLimits(
+                            0, 10_000, TestSettings.CONNECTION_LIMITS.perAddress(), THRICE, THRICE)));
 
     @BeforeEach
     void letInWhoKnowsThePassword() {

@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +31,7 @@ final class AckTimeoutsTest {
 
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway =
-            new TestGateway(fakes, ConnectSettings.builder().with(s -> {
+            new TestGateway(fakes, TestSettings.defaults().with(s -> {
                 s.maxInflight = 2;
                 s.retryAfter = INTERVAL;
                 s.maxAttempts = 3;
@@ -97,7 +97,7 @@ final class AckTimeoutsTest {
 
     @Test
     void aSlowClientThatMakesProgressGetsEachMessageOnceAndInOrder() {
-        try (TestGateway wide = new TestGateway(ConnectSettings.builder().with(s -> s.retryAfter = INTERVAL))) {
+        try (TestGateway wide = new TestGateway(TestSettings.defaults().with(s -> s.retryAfter = INTERVAL))) {
             TestClient client = wide.connect("c");
             client.subscribe("a", 1);
             List<String> messages =
@@ -204,7 +204,7 @@ final class AckTimeoutsTest {
 
     @Test
     void aLinkThatReturnsForOnePacketMakesNoDeadLetter() {
-        try (TestGateway once = new TestGateway(ConnectSettings.builder().with(s -> {
+        try (TestGateway once = new TestGateway(TestSettings.defaults().with(s -> {
             s.retryAfter = INTERVAL;
             s.maxAttempts = 1;
         }))) {
@@ -225,7 +225,7 @@ final class AckTimeoutsTest {
 
     @Test
     void aLinkThatDiesJustAfterASkipMakesNoDeadLetter() {
-        try (TestGateway once = new TestGateway(ConnectSettings.builder().with(s -> {
+        try (TestGateway once = new TestGateway(TestSettings.defaults().with(s -> {
             s.retryAfter = INTERVAL;
             s.maxAttempts = 1;
         }))) {

@@ -17,10 +17,10 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.InMemoryQueue;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -261,7 +261,7 @@ final class BacklogLimitsTest {
         try (TestGateway old = new TestGateway(
                 fakes,
                 fakes.ports(fakes.cluster.join("old")),
-                ConnectSettings.builder().with(settings -> settings.maxInflight = 1))) {
+                TestSettings.defaults().with(settings -> settings.maxInflight = 1))) {
             TestClient client = old.openAtFront();
             client.send(Bytes.connect("MQTT", 4, 0, 0, Bytes.text("c")));
             client.move(gateway);
@@ -296,7 +296,7 @@ final class BacklogLimitsTest {
     void aRetainedMessageInFlightDoesNotOutlastItsDeletion() {
         fakes.backlogs = new BacklogLimits(
                 FilterLimits.NONE, FilterLimits.NONE, FilterLimits.NONE, FilterLimits.ofAges(List.of("a:1h")));
-        gateway = new TestGateway(fakes, ConnectSettings.builder());
+        gateway = new TestGateway(fakes, TestSettings.defaults());
         retain("open");
         TestClient client = connect();
         client.send(Bytes.subscribe(1, "a", 1));
@@ -321,7 +321,7 @@ final class BacklogLimitsTest {
                 FilterLimits.ofCounts(rules(maxMessages)),
                 FilterLimits.ofFilters(rules(latestOnly)),
                 FilterLimits.NONE);
-        gateway = new TestGateway(fakes, ConnectSettings.builder());
+        gateway = new TestGateway(fakes, TestSettings.defaults());
     }
 
     private static List<String> rules(String text) {

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
-import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -20,7 +19,6 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,17 +32,8 @@ final class CursorTest {
     private final FakePorts fakes = new FakePorts();
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final EmbeddedChannel loopThatStandsStill = new EmbeddedChannel();
-    private final EventLoopDelivery loop = new EventLoopDelivery(
-            Host.system(),
-            ConnectSettings.builder().with(s -> s.maxInflight = 8).build(),
-            fakes.ports().queues(),
-            fakes.store,
-            fakes.metadata,
-            fakes.newCache(),
-            fakes.tracer,
-            new DeliveryMeters(Host.system(), fakes.meters),
-            loopThatStandsStill.eventLoop());
-    private final SessionDelivery session = TestDelivery.to(channel, loop);
+    private final EventLoopDelivery loop = TestDelivery.onLoop(fakes, loopThatStandsStill.eventLoop());
+    private final SessionDelivery session = TestDelivery.to(channel, loop, 8);
     private final HandMade queue = new HandMade();
     private final QueueSubscription subscription =
             session.subscribe(QUEUE, new StartPoint(Map.of("b", 1_000L)), Qos.AT_LEAST_ONCE);

@@ -7,11 +7,9 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -22,16 +20,7 @@ final class EventLoopDeliveryTest {
 
     private final FakePorts fakes = new FakePorts();
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final EventLoopDelivery loop = new EventLoopDelivery(
-            Host.system(),
-            ConnectSettings.builder().build(),
-            fakes.ports().queues(),
-            fakes.store,
-            fakes.metadata,
-            fakes.newCache(),
-            fakes.tracer,
-            new DeliveryMeters(Host.system(), fakes.meters),
-            channel.eventLoop());
+    private final EventLoopDelivery loop = TestDelivery.onLoop(fakes, channel.eventLoop());
     private final List<QueueSubscription> attached = new ArrayList<>();
 
     @AfterEach
@@ -42,7 +31,7 @@ final class EventLoopDeliveryTest {
 
     private QueueSubscription attach(Map<String, Long> marks) {
         QueueSubscription subscription =
-                TestDelivery.to(channel, loop).subscribe(QUEUE, new StartPoint(marks), Qos.AT_MOST_ONCE);
+                TestDelivery.to(channel, loop, 32).subscribe(QUEUE, new StartPoint(marks), Qos.AT_MOST_ONCE);
         attached.add(subscription);
         return subscription;
     }

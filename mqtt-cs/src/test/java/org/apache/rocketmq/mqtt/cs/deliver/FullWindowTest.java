@@ -13,10 +13,10 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.port.InMemoryQueue;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.Test;
 
 /** A client that acknowledges nothing gets messages from memory until its in-flight window is full. */
@@ -26,7 +26,7 @@ final class FullWindowTest {
 
     private final FakePorts fakes = new FakePorts(1, 16);
     private final TestGateway gateway =
-            new TestGateway(fakes, ConnectSettings.builder().with(s -> s.maxInflight = WINDOW));
+            new TestGateway(fakes, TestSettings.defaults().with(s -> s.maxInflight = WINDOW));
 
     private TestClient connect() {
         TestClient client = gateway.open();

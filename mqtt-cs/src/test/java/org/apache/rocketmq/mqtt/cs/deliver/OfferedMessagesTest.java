@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -399,7 +399,7 @@ final class OfferedMessagesTest {
 
     @Test
     void waitsForASlowBrokerButNotAfterAFailure() {
-        Duration patience = ConnectSettings.builder().build().takeoverTimeout();
+        Duration patience = TestSettings.defaults().takeoverTimeout;
         Offered offered = offer("m");
         session.queue("b", "y").storeAndRead("waits", 1);
         session.pass(patience);
@@ -417,7 +417,7 @@ final class OfferedMessagesTest {
         stuck.isOnItsWay = false;
         late.isOnItsWay = false;
         delivery.afterPlaces(changes -> {});
-        session.pass(ConnectSettings.builder().build().takeoverTimeout());
+        session.pass(TestSettings.defaults().takeoverTimeout);
         offer("next");
 
         long position = late.store();
@@ -509,8 +509,7 @@ final class OfferedMessagesTest {
                     mqtt3.subscribe("a", 1),
                     new Offer(message, "x", mqtt3.nanos(), () -> {}, new CompletableFuture<>(), () -> true, -1));
 
-            IntStream.range(0, 5)
-                    .forEach(i -> mqtt3.pass(ConnectSettings.builder().build().retryAfter()));
+            IntStream.range(0, 5).forEach(i -> mqtt3.pass(TestSettings.defaults().retryAfter));
 
             assertThat(mqtt3.delivery.inFlight(1)).isNotNull();
         }

@@ -28,8 +28,8 @@ import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.DeliveryMemory;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.Fingerprint;
@@ -501,7 +501,7 @@ final class QueueDeliveryTest {
             mqtt3.queue("a", "x").storeAndRead("m", 1);
 
             for (int i = 0; i < 5; i++) {
-                mqtt3.pass(ConnectSettings.builder().build().retryAfter());
+                mqtt3.pass(TestSettings.defaults().retryAfter);
             }
 
             assertThat(mqtt3.received()).hasSize(hasUnread ? 1 : 2);
@@ -791,7 +791,7 @@ final class QueueDeliveryTest {
 
             for (int i = 0; i < 5; i++) {
                 mqtt3.delivery.noticed(LinkActivity.PACKET);
-                mqtt3.pass(ConnectSettings.builder().build().retryAfter());
+                mqtt3.pass(TestSettings.defaults().retryAfter);
             }
 
             assertThat(mqtt3.received()).startsWith("skipped", "later", "skipped");

@@ -16,11 +16,11 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,9 +31,9 @@ final class RecordedAheadTest {
     private static final byte[] CONNECT = Bytes5.resume("c", Bytes5.sessionExpiry(60), Bytes5.receiveMaximum(2));
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway gateway = new TestGateway(fakes, TestSettings.defaults());
     private final TestGateway next =
-            new TestGateway(fakes, fakes.ports(fakes.cluster.join("next")), ConnectSettings.builder());
+            new TestGateway(fakes, fakes.ports(fakes.cluster.join("next")), TestSettings.defaults());
     private TestClient client = gateway.openAtFront();
 
     @BeforeEach
@@ -259,8 +259,7 @@ final class RecordedAheadTest {
         client.ignore();
 
         client.fire(MoveRequest.REQUIRED);
-        gateway.pass(
-                ConnectSettings.builder().build().closeTimeout().dividedBy(2).plusMillis(100));
+        gateway.pass(TestSettings.defaults().closeTimeout.dividedBy(2).plusMillis(100));
         client.arriveAt(next);
         assertThat(received()).containsExactly("PUBLISH q0 a x");
         client.send(pubComp(1));

@@ -20,11 +20,11 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -332,8 +332,8 @@ final class ReservedIdTest {
         assertThat(SessionField.RESERVED_ID.isIn(state())).isTrue();
     }
 
-    private static ConnectSettings.Builder settings() {
-        ConnectSettings.Builder settings = ConnectSettings.builder();
+    private static TestSettings settings() {
+        TestSettings settings = TestSettings.defaults();
         settings.maxInflight = 2;
         return settings;
     }

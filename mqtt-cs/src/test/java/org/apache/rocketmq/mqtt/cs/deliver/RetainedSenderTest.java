@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -27,7 +26,6 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -42,17 +40,8 @@ final class RetainedSenderTest {
     private final FakePorts fakes = new FakePorts();
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final EmbeddedChannel loopThatStandsStill = new EmbeddedChannel();
-    private final EventLoopDelivery loop = new EventLoopDelivery(
-            Host.system(),
-            ConnectSettings.builder().with(s -> s.maxInflight = 32).build(),
-            fakes.ports().queues(),
-            fakes.store,
-            fakes.metadata,
-            fakes.newCache(),
-            fakes.tracer,
-            new DeliveryMeters(Host.system(), fakes.meters),
-            loopThatStandsStill.eventLoop());
-    private final SessionDelivery session = TestDelivery.to(channel, loop);
+    private final EventLoopDelivery loop = TestDelivery.onLoop(fakes, loopThatStandsStill.eventLoop());
+    private final SessionDelivery session = TestDelivery.to(channel, loop, 32);
     private final Watched store = new Watched();
     private int received;
 

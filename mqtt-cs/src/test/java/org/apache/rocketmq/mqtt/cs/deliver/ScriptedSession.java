@@ -42,8 +42,8 @@ import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.ClockedHost;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.AwaitedAck;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.OutgoingMessage;
@@ -105,7 +105,7 @@ final class ScriptedSession implements AutoCloseable {
         MessageCache cache = new MessageCache(brokers, DevicePorts.NONE.replays(), fakes.metadata, fakes.meters);
         loop = new EventLoopDelivery(
                 host,
-                ConnectSettings.builder().build(),
+                DeliverySettings.of(TestSettings.defaults().build()),
                 new EventLoopDelivery.Stores(
                         brokers,
                         fakes.store,

@@ -16,10 +16,10 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.InMemoryQueue;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +28,7 @@ final class SessionDeliveryTest {
 
     private final FakePorts fakes = new FakePorts(2, 8);
     private final TestGateway gateway =
-            new TestGateway(fakes, ConnectSettings.builder().with(s -> {
+            new TestGateway(fakes, TestSettings.defaults().with(s -> {
                 s.maxInflight = 4;
                 s.retryMin = Duration.ofMillis(100);
                 s.retryMax = Duration.ofMillis(400);
@@ -364,7 +364,7 @@ final class SessionDeliveryTest {
     @Test
     void deliversManyMessagesInSeveralBatches() {
         FakePorts wide = new FakePorts();
-        try (TestGateway large = new TestGateway(wide, ConnectSettings.builder())) {
+        try (TestGateway large = new TestGateway(wide, TestSettings.defaults())) {
             TestClient reader = large.connect("reader");
             reader.subscribe("a", 0);
             reader.setWritable(false);

@@ -19,8 +19,8 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.GroupMove;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -223,7 +223,7 @@ final class SharedSubscriptionTest {
 
         for (int i = 0; i < 5; i++) {
             session.delivery.noticed(LinkActivity.PACKET);
-            session.pass(ConnectSettings.builder().build().retryAfter());
+            session.pass(TestSettings.defaults().retryAfter);
         }
 
         assertThat(session.received()).containsExactly("m");

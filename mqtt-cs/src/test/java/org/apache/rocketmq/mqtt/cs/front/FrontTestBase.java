@@ -18,20 +18,21 @@ import java.util.concurrent.FutureTask;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 import org.apache.rocketmq.mqtt.cs.net.RawClient;
+import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
 import org.junit.jupiter.api.AfterEach;
 
 /** A front with one event loop before {@link EchoGateway}s. No buffer may remain after a test. */
 abstract class FrontTestBase {
     // A test in another process can get the port of a stopped gateway, and must not accept its front.
-    static final LinkSecurity SECRET = new LinkSecurity(UUID.randomUUID().toString(), null);
+    static final LinkSecurity SECRET = new LinkSecurity(UUID.randomUUID().toString(), null, AlsoAccepted.NOTHING);
 
     final CountingMeters meters = new CountingMeters();
-    final ConnectSettings.Builder settings = ConnectSettings.builder();
+    final TestSettings settings = TestSettings.defaults();
     long bufferBytes = 64 << 20;
     Duration closeTimeout = Duration.ofMillis(100);
 

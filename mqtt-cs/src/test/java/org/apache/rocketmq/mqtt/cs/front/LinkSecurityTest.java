@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 import org.apache.rocketmq.mqtt.cs.net.RawClient;
+import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +24,7 @@ final class LinkSecurityTest extends FrontTestBase {
 
     @Test
     void bothSidesReportAnotherSecret() {
-        EchoGateway gateway = with(new EchoGateway(new LinkSecurity("another secret", null)));
+        EchoGateway gateway = with(new EchoGateway(new LinkSecurity("another secret", null, AlsoAccepted.NOTHING)));
 
         Front front = front(gateway);
 
@@ -40,11 +41,13 @@ final class LinkSecurityTest extends FrontTestBase {
     void acceptsOnlyCertificatesOfItsAuthority(@TempDir Path folder) throws Exception {
         TestAuthority own = TestAuthority.in(folder, "own");
         TestAuthority other = TestAuthority.in(folder.resolve("other"), "other");
-        EchoGateway trusted = with(new EchoGateway(new LinkSecurity("secret", own.issue("gateway"))));
-        EchoGateway foreign = with(new EchoGateway(new LinkSecurity("secret", other.issue("gateway"))));
+        EchoGateway trusted =
+                with(new EchoGateway(new LinkSecurity("secret", own.issue("gateway"), AlsoAccepted.NOTHING)));
+        EchoGateway foreign =
+                with(new EchoGateway(new LinkSecurity("secret", other.issue("gateway"), AlsoAccepted.NOTHING)));
 
         Front front = front(
-                new LinkSecurity("secret", own.issue("front")),
+                new LinkSecurity("secret", own.issue("front"), AlsoAccepted.NOTHING),
                 List.of(trusted.address.getPort(), foreign.address.getPort()));
 
         assertEcho(client(front));

@@ -9,11 +9,12 @@ import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.WholeGateway;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
+import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
 
 /** A real front with one event loop before a {@link WholeGateway}. */
 public final class ObservedFront implements WholeGateway, AutoCloseable {
@@ -31,13 +32,13 @@ public final class ObservedFront implements WholeGateway, AutoCloseable {
     public ObservedFront(WholeGateway gateway, String link, String secret, BooleanSupplier hasDepartures) {
         this.gateway = gateway;
         this.hasDepartures = hasDepartures;
-        ConnectSettings.Builder clients = ConnectSettings.builder();
+        TestSettings clients = TestSettings.defaults();
         clients.eventLoops = 1;
         clients.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0));
         front = new Front(
                 Host.system(),
                 Network.system(),
-                new FrontSettings(clients.build(), List.of(link), new LinkSecurity(secret, null)),
+                new FrontSettings(clients.build(), List.of(link), new LinkSecurity(secret, null, AlsoAccepted.NOTHING)),
                 meters);
         front.start();
         runUntil(() -> front.readyGateways() == 1);

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
-import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
@@ -23,10 +22,7 @@ final class EmptyGroupTest {
 
     private final FakePorts fakes = new FakePorts();
     private final TwoGateways gateways = new TwoGateways(
-            fakes,
-            fakes.ports(fakes.cluster.join("there")),
-            settings ->
-                    settings.protocol = new ProtocolOptions(ProtocolOptions.AliasOffer.AUTO, true, false, false, 64));
+            fakes, fakes.ports(fakes.cluster.join("there")), settings -> settings.endsEmptyGroups = true);
     private final TestGateway here = gateways.here;
     private final List<TestClient> clients = new ArrayList<>();
 

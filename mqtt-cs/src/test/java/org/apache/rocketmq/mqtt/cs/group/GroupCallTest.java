@@ -98,7 +98,7 @@ final class GroupCallTest {
 
     /** One line for each of the {@link #calls}, as release d44a9946 wrote them. It only reads the last one. */
     @Test
-    void hasTheBytesOfEarlierReleases() throws IOException {
+    void hasTheBytesOfTheLastRelease() throws IOException {
         try (InputStream in = GroupCallTest.class.getResourceAsStream("group-calls.hex")) {
             assertThat(calls().map(CALL::encode).map(HexFormat.of()::formatHex))
                     .containsExactlyElementsOf(new String(in.readAllBytes(), StandardCharsets.US_ASCII)

@@ -16,8 +16,6 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
-import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
-import org.apache.rocketmq.mqtt.cs.RestartSettings;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
@@ -35,10 +33,10 @@ final class GroupMoveTest {
 
     private final FakePorts fakes = new FakePorts();
     private final TwoGateways gateways = new TwoGateways(fakes, fakes.ports(fakes.cluster.join("there")), settings -> {
-        settings.protocol = new ProtocolOptions(ProtocolOptions.AliasOffer.AUTO, true, false, false, 64);
+        settings.endsEmptyGroups = true;
         settings.sharedGroupExpiry = Duration.ZERO;
         settings.maxInflight = WINDOW;
-        settings.restarts = new RestartSettings(Duration.ZERO, Duration.ofSeconds(PATIENCE_SECONDS), false);
+        settings.moveTimeout = Duration.ofSeconds(PATIENCE_SECONDS);
     });
     private final TestGateway here = gateways.here;
     private final TestGateway there = gateways.there;

@@ -17,10 +17,10 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.apache.rocketmq.mqtt.cs.group.request.GroupAnswer;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ final class OtherGatewayTest {
     /** Its name comes before that of the real gateway. */
     private final Peers other = fakes.cluster.join("another");
 
-    private final TestGateway here = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway here = new TestGateway(fakes, TestSettings.defaults());
     private final TestClient one = here.connect("one");
     private final List<GroupCall> calls = new ArrayList<>();
     private final List<CompletableFuture<GroupAnswer>> delayed = new ArrayList<>();
@@ -221,6 +221,20 @@ final class OtherGatewayTest {
         pass(2, Duration.ofSeconds(1));
 
         assertThat(calls(GroupCall.Keeps.class)).hasSize(understand ? 1 : 0);
+    }
+
+    /** A holder of 2.2.0 names a member. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void searchesAtOnceForAGroupThatItsHolderHasGivenUp(boolean namesAMember) {
+        long member = joinAtTheOtherGateway();
+
+        tell(new GroupCall.Dismiss(GROUP, namesAMember ? member : GroupCall.Dismiss.HOLDER));
+        pass(2, Duration.ofMillis(300));
+
+        assertThat(calls(GroupCall.Members.class))
+                .filteredOn(call -> call.members().isEmpty())
+                .hasSize(2);
     }
 
     @Test

@@ -11,11 +11,11 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 final class QueuePrefixTest {
 
     private final DenyingAuthorizer rules = new DenyingAuthorizer();
-    private final TestGateway gateway = new TestGateway(fakes(), ConnectSettings.builder());
+    private final TestGateway gateway = new TestGateway(fakes(), TestSettings.defaults());
 
     private FakePorts fakes() {
         FakePorts fakes = new FakePorts();

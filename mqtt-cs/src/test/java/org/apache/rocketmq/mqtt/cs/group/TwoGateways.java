@@ -3,10 +3,10 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 
 /** Two gateways with the same stores. Their event loops run by turns. */
 final class TwoGateways {
@@ -18,9 +18,9 @@ final class TwoGateways {
         this(fakes, portsOfThere, settings -> {});
     }
 
-    TwoGateways(FakePorts fakes, Ports portsOfThere, Consumer<ConnectSettings.Builder> settings) {
-        here = new TestGateway(fakes, ConnectSettings.builder().with(settings));
-        there = new TestGateway(fakes, portsOfThere, ConnectSettings.builder().with(settings));
+    TwoGateways(FakePorts fakes, Ports portsOfThere, Consumer<TestSettings> settings) {
+        here = new TestGateway(fakes, TestSettings.defaults().with(settings));
+        there = new TestGateway(fakes, portsOfThere, TestSettings.defaults().with(settings));
     }
 
     void run() {

@@ -15,11 +15,12 @@ import org.apache.rocketmq.mqtt.common.internal.port.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits.Ban;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits.PerAddress;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,14 +34,18 @@ final class ConnectionLimiterTest {
     private final CountingMeters meters = new CountingMeters();
     private final List<EmbeddedChannel> channels = new ArrayList<>();
     private boolean overloaded;
-    private ConnectionLimiter limiter = limiter(ConnectSettings.builder());
+    private ConnectionLimiter limiter = limiter(TestSettings.defaults());
 
-    private ConnectionLimiter limiter(ConnectSettings.Builder settings) {
+    private @Nullable RejectReason reasonToReject(ClientId client, String address, long now) {
+        return limiter.reasonToReject(Tenant.of(client), client, null, true, address, now);
+    }
+
+    private ConnectionLimiter limiter(TestSettings settings) {
         return new ConnectionLimiter(Host.system(), settings.build(), meters, () -> overloaded, TrafficObserver.NONE);
     }
 
     private ConnectionLimiter limiter(ConnectionLimits limits) {
-        return limiter(ConnectSettings.builder().with(s -> s.connectionLimits = limits));
+        return limiter(TestSettings.defaults().with(s -> s.connectionLimits = limits));
     }
 
     private int addressesCounted() {
@@ -48,13 +53,14 @@ final class ConnectionLimiterTest {
     }
 
     private ConnectionLimiter limiter(int perSecond, PerAddress perAddress) {
-        ConnectionLimits usual = ConnectionLimits.DEFAULT;
+        ConnectionLimits usual = TestSettings.CONNECTION_LIMITS;
         return limiter(
                 new ConnectionLimits(perSecond, usual.maxPending(), perAddress, usual.flapping(), usual.failures()));
     }
 
     private ConnectionLimiter limiter(Ban flapping, Ban failures) {
-        return limiter(new ConnectionLimits(0, 10_000, ConnectionLimits.DEFAULT.perAddress(), flapping, failures));
+        return limiter(
+                new ConnectionLimits(0, 10_000, TestSettings.CONNECTION_LIMITS.perAddress(), flapping, failures));
     }
 
     /** Returns whether the connection is accepted; if not, it must be closed. */
@@ -84,7 +90,7 @@ final class ConnectionLimiterTest {
 
     @Test
     void limitsTheConnectionsOfTheNode() {
-        limiter = limiter(ConnectSettings.builder().with(s -> s.maxConnections = 2));
+        limiter = limiter(TestSettings.defaults().with(s -> s.maxConnections = 2));
         assertThat(connects(ADDRESS)).isTrue();
         assertThat(connects(OTHER_ADDRESS)).isTrue();
         assertThat(connects(ADDRESS)).isFalse();
@@ -113,9 +119,9 @@ final class ConnectionLimiterTest {
         limiter = limiter(new ConnectionLimits(
                 0,
                 2,
-                ConnectionLimits.DEFAULT.perAddress(),
-                ConnectionLimits.DEFAULT.flapping(),
-                ConnectionLimits.DEFAULT.failures()));
+                TestSettings.CONNECTION_LIMITS.perAddress(),
+                TestSettings.CONNECTION_LIMITS.flapping(),
+                TestSettings.CONNECTION_LIMITS.failures()));
         assertThat(connects(ADDRESS)).isTrue();
         assertThat(connects(OTHER_ADDRESS)).isTrue();
         assertThat(connects("192.0.2.3")).isFalse();
@@ -210,22 +216,22 @@ final class ConnectionLimiterTest {
 
     @Test
     void bansAClientThatConnectsTooOften() {
-        limiter = limiter(TWICE, ConnectionLimits.DEFAULT.failures());
+        limiter = limiter(TWICE, TestSettings.CONNECTION_LIMITS.failures());
         ClientId client = new ClientId("c");
         assertThat(limiter.countConnect(client, ADDRESS, NOW)).isNull();
         assertThat(limiter.countConnect(client, OTHER_ADDRESS, NOW)).isNull();
-        assertThat(limiter.reasonToReject(client, ADDRESS, NOW)).isNull();
+        assertThat(reasonToReject(client, ADDRESS, NOW)).isNull();
         assertThat(limiter.countConnect(client, ADDRESS, NOW)).isEqualTo(RejectReason.CLIENT_FLAPS);
-        assertThat(limiter.reasonToReject(client, "192.0.2.3", NOW)).isEqualTo(RejectReason.CLIENT_FLAPS);
-        assertThat(limiter.reasonToReject(new ClientId("d"), ADDRESS, NOW)).isNull();
-        assertThat(limiter.reasonToReject(client, ADDRESS, NOW + TimeUnit.MINUTES.toNanos(1)))
+        assertThat(reasonToReject(client, "192.0.2.3", NOW)).isEqualTo(RejectReason.CLIENT_FLAPS);
+        assertThat(reasonToReject(new ClientId("d"), ADDRESS, NOW)).isNull();
+        assertThat(reasonToReject(client, ADDRESS, NOW + TimeUnit.MINUTES.toNanos(1)))
                 .isNull();
         assertThat(rejected(RejectReason.CLIENT_FLAPS)).isEqualTo(2);
     }
 
     @Test
     void doesNotCountForgivenConnects() {
-        limiter = limiter(TWICE, ConnectionLimits.DEFAULT.failures());
+        limiter = limiter(TWICE, TestSettings.CONNECTION_LIMITS.failures());
         ClientId client = new ClientId("c");
         for (int i = 0; i < 100; i++) {
             assertThat(limiter.countConnect(client, ADDRESS, NOW)).isNull();
@@ -235,64 +241,62 @@ final class ConnectionLimiterTest {
 
     @Test
     void failedLoginsBanAnAddressInOtherTenantsOnlyIfManyTenantsFail() {
-        limiter = limiter(ConnectionLimits.DEFAULT.flapping(), TWICE);
+        limiter = limiter(TestSettings.CONNECTION_LIMITS.flapping(), TWICE);
         ClientId client = new ClientId("c");
         for (int i = 0; i < 100; i++) {
             limiter.countAuthFailure(new Tenant("gone"), client, null, ADDRESS, NOW);
         }
         assertThat(limiter.isAddressBanned(new Tenant("gone"), client, null, ADDRESS, NOW))
                 .isTrue();
-        assertThat(limiter.reasonToReject(client, ADDRESS, NOW)).isNull();
+        assertThat(reasonToReject(client, ADDRESS, NOW)).isNull();
 
         for (int i = 0; i < 18; i++) {
             limiter.countAuthFailure(new Tenant("t" + i), client, null, ADDRESS, NOW);
         }
-        assertThat(limiter.reasonToReject(client, ADDRESS, NOW)).isEqualTo(RejectReason.ADDRESS_FAILS);
+        assertThat(reasonToReject(client, ADDRESS, NOW)).isEqualTo(RejectReason.ADDRESS_FAILS);
     }
 
     @Test
     void bansAnAddressAfterFailedLoginsExceptForKnownClients() {
-        limiter = limiter(ConnectionLimits.DEFAULT.flapping(), TWICE);
+        limiter = limiter(TestSettings.CONNECTION_LIMITS.flapping(), TWICE);
         ClientId known = new ClientId("known");
         assertThat(limiter.countConnect(known, ADDRESS, NOW)).isNull();
         for (int i = 0; i < 3; i++) {
             ClientId attempt = new ClientId("guess-" + i);
-            assertThat(limiter.reasonToReject(attempt, ADDRESS, NOW)).isNull();
-            limiter.countAuthFailure(attempt, ADDRESS, NOW);
+            assertThat(reasonToReject(attempt, ADDRESS, NOW)).isNull();
+            limiter.countAuthFailure(Tenant.DEFAULT, attempt, null, ADDRESS, NOW);
         }
-        assertThat(limiter.reasonToReject(new ClientId("guess-4"), ADDRESS, NOW))
-                .isEqualTo(RejectReason.ADDRESS_FAILS);
-        assertThat(limiter.reasonToReject(new ClientId("guess-4"), OTHER_ADDRESS, NOW))
-                .isNull();
-        assertThat(limiter.reasonToReject(known, ADDRESS, NOW)).isNull();
-        limiter.countAuthFailure(known, ADDRESS, NOW);
-        assertThat(limiter.reasonToReject(known, ADDRESS, NOW)).isEqualTo(RejectReason.ADDRESS_FAILS);
-        assertThat(limiter.reasonToReject(known, ADDRESS, NOW + TimeUnit.MINUTES.toNanos(1)))
+        assertThat(reasonToReject(new ClientId("guess-4"), ADDRESS, NOW)).isEqualTo(RejectReason.ADDRESS_FAILS);
+        assertThat(reasonToReject(new ClientId("guess-4"), OTHER_ADDRESS, NOW)).isNull();
+        assertThat(reasonToReject(known, ADDRESS, NOW)).isNull();
+        limiter.countAuthFailure(Tenant.DEFAULT, known, null, ADDRESS, NOW);
+        assertThat(reasonToReject(known, ADDRESS, NOW)).isEqualTo(RejectReason.ADDRESS_FAILS);
+        assertThat(reasonToReject(known, ADDRESS, NOW + TimeUnit.MINUTES.toNanos(1)))
                 .isNull();
     }
 
     @Test
     void rejectsClientsWhileTheNodeIsOverloaded() {
         overloaded = true;
-        assertThat(limiter.reasonToReject(new ClientId("c"), ADDRESS, NOW)).isEqualTo(RejectReason.OVERLOADED);
+        assertThat(reasonToReject(new ClientId("c"), ADDRESS, NOW)).isEqualTo(RejectReason.OVERLOADED);
         overloaded = false;
-        assertThat(limiter.reasonToReject(new ClientId("c"), ADDRESS, NOW)).isNull();
+        assertThat(reasonToReject(new ClientId("c"), ADDRESS, NOW)).isNull();
     }
 
     @Test
     void rejectsClientsWhileTheNodeIsDrained() {
         AtomicBoolean isDraining = new AtomicBoolean(true);
         limiter.rejectWhile(isDraining::get);
-        assertThat(limiter.reasonToReject(new ClientId("c"), ADDRESS, NOW)).isEqualTo(RejectReason.DRAINING);
+        assertThat(reasonToReject(new ClientId("c"), ADDRESS, NOW)).isEqualTo(RejectReason.DRAINING);
         isDraining.set(false);
-        assertThat(limiter.reasonToReject(new ClientId("c"), ADDRESS, NOW)).isNull();
+        assertThat(reasonToReject(new ClientId("c"), ADDRESS, NOW)).isNull();
     }
 
     @Test
     void showsTheNumberOfBans() {
         limiter = limiter(TWICE, TWICE);
         for (int i = 0; i < 3; i++) {
-            limiter.countAuthFailure(new ClientId("c" + i), ADDRESS, NOW);
+            limiter.countAuthFailure(Tenant.DEFAULT, new ClientId("c" + i), null, ADDRESS, NOW);
             limiter.countConnect(new ClientId("d"), ADDRESS, NOW);
         }
         assertThat(meters.gauge("mqtt_banned", "kind", "address")).isEqualTo(1);
@@ -304,8 +308,8 @@ final class ConnectionLimiterTest {
         limiter = limiter(TestGateway.NO_BAN, TestGateway.NO_BAN);
         ClientId client = new ClientId("c");
         for (int i = 0; i < 1_000; i++) {
-            limiter.countAuthFailure(client, ADDRESS, NOW);
-            assertThat(limiter.reasonToReject(client, ADDRESS, NOW)).isNull();
+            limiter.countAuthFailure(Tenant.DEFAULT, client, null, ADDRESS, NOW);
+            assertThat(reasonToReject(client, ADDRESS, NOW)).isNull();
             assertThat(limiter.countConnect(client, ADDRESS, NOW)).isNull();
         }
     }

@@ -8,9 +8,9 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.Test;
 
 /** How the {@link ConnectionLimiter} counts connections that come from another gateway. */
@@ -19,7 +19,7 @@ final class MovedConnectionsTest {
 
     @Test
     void onlyTheLimitOfTheNodeAppliesAndItClosesNothing() {
-        ConnectSettings.Builder settings = ConnectSettings.builder();
+        TestSettings settings = TestSettings.defaults();
         settings.maxConnections = 2;
         settings.connectionLimits = new ConnectionLimits(
                 1, 1, new ConnectionLimits.PerAddress(1, 1, 1), TestGateway.NO_BAN, TestGateway.NO_BAN);

@@ -15,11 +15,10 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
-import org.apache.rocketmq.mqtt.cs.OverloadSettings;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,11 +32,11 @@ final class StoreOutageTest {
             new Message(new TopicName("probe"), Payload.ofUtf8("m"), Qos.AT_MOST_ONCE, false, null);
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway gateway = new TestGateway(fakes, TestSettings.defaults());
     private final AtomicLong clock = new AtomicLong();
     /** Like that of the gateway, but with the clock of the test. */
     private final StoreLatency latency =
-            new StoreLatency(fakes.ports().store(), clock::get, OverloadSettings.DEFAULT.storeLatency());
+            new StoreLatency(fakes.ports().store(), clock::get, TestSettings.OVERLOAD.storeLatency());
 
     private OverloadState expected = OverloadState.NORMAL;
     private final List<TestClient> publishers = new ArrayList<>();
@@ -52,7 +51,7 @@ final class StoreOutageTest {
     private void tick(boolean publishing) {
         clock.addAndGet(TICK.toNanos());
         LoadSample sample = new LoadSample(0, 0, 0, latency.measure());
-        expected = expected.next(sample, OverloadSettings.DEFAULT);
+        expected = expected.next(sample, TestSettings.OVERLOAD);
         gateway.overload().update(sample);
         if (publishing) {
             sent++;

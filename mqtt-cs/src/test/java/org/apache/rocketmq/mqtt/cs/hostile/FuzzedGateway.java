@@ -12,11 +12,11 @@ import java.util.Queue;
 import java.util.Random;
 import org.apache.rocketmq.mqtt.common.hostile.ClientWrite;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.hostile.Scenario.Ending;
 
 /**
@@ -41,7 +41,7 @@ final class FuzzedGateway implements AutoCloseable {
     private final WarningDetector warnings = new WarningDetector();
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway =
-            new TestGateway(fakes, ConnectSettings.builder().with(s -> {
+            new TestGateway(fakes, TestSettings.defaults().with(s -> {
                 s.maxKeepAliveSeconds = MAX_KEEP_ALIVE_SECONDS;
                 s.maxPacketSize = MAX_PACKET_SIZE;
                 s.maxUnansweredPublishes = 8;
@@ -50,9 +50,9 @@ final class FuzzedGateway implements AutoCloseable {
                 s.connectionLimits = new ConnectionLimits(
                         0,
                         10_000,
-                        ConnectionLimits.DEFAULT.perAddress(),
+                        TestSettings.CONNECTION_LIMITS.perAddress(),
                         TestGateway.NO_BAN,
-                        ConnectionLimits.DEFAULT.failures()); // the same few clients connect often
+                        TestSettings.CONNECTION_LIMITS.failures()); // the same few clients connect often
                 s.overload = TestGateway.NO_OVERLOAD;
             }));
     private final TestClient publisher = gateway.connect("healthy-publisher-2f6d1c3a");

@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.transport.Boundaries;
 import org.apache.rocketmq.mqtt.cs.transport.Transport;
@@ -40,7 +41,7 @@ final class TlsPair {
             Path folder = Files.createTempDirectory("tls-ends");
             TestAuthority authority = TestAuthority.in(folder, "gateway");
             TlsFiles files = authority.server("gateway").write(folder, "gateway");
-            TlsSettings terms = TlsSettings.of(files.certificate(), files.key());
+            TlsSettings terms = TestSettings.tls(files.certificate(), files.key());
             Listener listener = Listener.tcp("tls", "127.0.0.1", 0).with(terms);
             try (Transports transports =
                     new Transports(Host.system(), List.of(listener), 1 << 20, new CountingMeters())) {

@@ -33,12 +33,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The bytes of version 1. Running fronts depend on them, so they must never change. */
 final class LinkFormatTest {
     private static final Handover TICKET = new Handover(Payload.ofUtf8("T"), Duration.ofMinutes(1));
-    private static final LinkSecurity SECRET = new LinkSecurity("secret", null);
+    private static final LinkSecurity SECRET = new LinkSecurity("secret", null, AlsoAccepted.NOTHING);
 
     private final CountingMeters meters = new CountingMeters();
 
     static Stream<Arguments> frames() {
-        LinkFrame.Source source = new LinkFrame.Source(1883, "::1", Payload.ofUtf8("C"), "", Tenant.DEFAULT);
+        LinkFrame.Source source = new LinkFrame.Source(1883, "::1", Payload.ofUtf8("C"), "", Tenant.DEFAULT, "");
         return Stream.of(
                 Arguments.of(new LinkFrame.Hello(1, Payload.ofUtf8("N")), "01 00000001 000000014e"),
                 Arguments.of(new LinkFrame.Proof(Payload.ofUtf8("P")), "02 0000000150"),
@@ -58,7 +58,7 @@ final class LinkFormatTest {
                         "04 0000075b 000000033a3a31 0000000143 00000000 0000000000000000 00000001 01 0000000110 00000102"),
                 Arguments.of(
                         new LinkFrame.Open(
-                                new LinkFrame.Source(1883, "::1", Payload.EMPTY, "n", new Tenant("t")),
+                                new LinkFrame.Source(1883, "::1", Payload.EMPTY, "n", new Tenant("t"), ""),
                                 TICKET,
                                 1,
                                 true,
@@ -131,7 +131,11 @@ final class LinkFormatTest {
     void aFrontAuthenticatesWithAGatewayOfALaterVersion() {
         EmbeddedChannel channel = new EmbeddedChannel();
         LinkHandshake front = new LinkHandshake(
-                true, new LinkSecurity("secret", null), Payload.ofUtf8("F"), channel, new LinkOutput(channel));
+                true,
+                new LinkSecurity("secret", null, AlsoAccepted.NOTHING),
+                Payload.ofUtf8("F"),
+                channel,
+                new LinkOutput(channel));
 
         front.read(new LinkFrame.Hello(2, Payload.ofUtf8("G")));
         front.read(new LinkFrame.Proof(Payload.of(

@@ -14,10 +14,10 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +30,7 @@ final class EvictionTest {
     private static final int CLIENTS = 24;
 
     private final FakePorts fakes = withSmallBudget();
-    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway gateway = new TestGateway(fakes, TestSettings.defaults());
 
     private static FakePorts withSmallBudget() {
         FakePorts fakes = new FakePorts(1, 1);
@@ -153,6 +153,8 @@ final class EvictionTest {
         second.send(Bytes.connect("MQTT", 4, 0, 0, Bytes.text("c")));
         assertWithinBudget();
         second.continueReading();
+        passRereads();
+        second.send(Bytes.pingReq()); // the last message waits for the answer to the first packet
         passRereads();
         assertGot(second, all);
     }

@@ -23,12 +23,13 @@ import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.front.Front;
 import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
+import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,9 +80,9 @@ final class FailedHandshakesTest {
             listener("ws").withWebSocket("/mqtt"),
             listener("local").withWebSocket("/mqtt").forLocalPages()
         };
-        ConnectSettings.Builder settings = ConnectSettings.builder().with(s -> s.connectTimeout = connectTimeout);
+        TestSettings settings = TestSettings.defaults().with(s -> s.connectTimeout = connectTimeout);
         server = new ServerUnderTest(settings, listeners);
-        LinkSecurity secret = new LinkSecurity("a secret of the fronts", null);
+        LinkSecurity secret = new LinkSecurity("a secret of the fronts", null, AlsoAccepted.NOTHING);
         List<String> gateways =
                 List.of("127.0.0.1:" + server.acceptFronts(secret).getPort());
         settings.eventLoops = 1;

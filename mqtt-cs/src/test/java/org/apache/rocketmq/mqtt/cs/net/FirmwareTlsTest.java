@@ -10,6 +10,7 @@ import java.util.Arrays;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -53,7 +54,7 @@ final class FirmwareTlsTest {
         TlsFiles device = authority.client("device").write(folder, "device");
         try (ServerUnderTest server = new ServerUnderTest(
                 Listener.tcp("tcp", "127.0.0.1", 0),
-                Listener.tcp("tls", "127.0.0.1", 0).with(TlsSettings.of(own.certificate(), own.key())),
+                Listener.tcp("tls", "127.0.0.1", 0).with(TestSettings.tls(own.certificate(), own.key())),
                 Listener.tcp("mtls", "127.0.0.1", 0)
                         .with(SmallDevices.mutual(own, authority, TlsSettings.Library.AUTO)))) {
             SmallDevices.retainMessages(server.address("tcp"));

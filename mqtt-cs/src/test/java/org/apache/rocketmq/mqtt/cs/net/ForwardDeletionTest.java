@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.Test;
 
 final class ForwardDeletionTest {
@@ -59,12 +60,12 @@ final class ForwardDeletionTest {
         SilentTarget target = new SilentTarget();
         SingleNode duties = new SingleNode("here");
         duties.ready();
-        ConnectSettings settings = ConnectSettings.builder()
+        ConnectSettings settings = TestSettings.defaults()
                 .with(s -> s.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0)))
                 .build();
-        try (MqttServer server = new MqttServer(settings, fakes.ports())) {
+        try (TestServer server = new TestServer(settings, fakes.ports())) {
             server.start();
-            Forwarding forwarding = server.forward(stored, duties, forward -> target);
+            Forwarding forwarding = server.mqtt.forward(stored, duties, forward -> target);
             finish(stored.put(version -> new Forward(
                     "f",
                     URI.create("http://127.0.0.1/"),

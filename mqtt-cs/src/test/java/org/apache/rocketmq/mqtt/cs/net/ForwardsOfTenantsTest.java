@@ -29,10 +29,9 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
-import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.Test;
 
 final class ForwardsOfTenantsTest {
@@ -87,14 +86,13 @@ final class ForwardsOfTenantsTest {
                 .containsExactlyInAnyOrder(names));
     }
 
-    private MqttServer server() {
+    private TestServer server() {
         DevicePorts none = DevicePorts.NONE;
-        return new MqttServer(
-                ConnectSettings.builder()
+        return new TestServer(
+                TestSettings.defaults()
                         .with(s -> s.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0)))
                         .build(),
                 fakes.ports(),
-                null,
                 new DevicePorts(
                         none.delays(),
                         none.receipts(),
@@ -103,8 +101,7 @@ final class ForwardsOfTenantsTest {
                         none.quotas(),
                         none.topics(),
                         BacklogLimits.NONE,
-                        tenants),
-                AutoSubscriptions.NONE);
+                        tenants));
     }
 
     @Test
@@ -113,10 +110,10 @@ final class ForwardsOfTenantsTest {
         SingleNode duties = new SingleNode("here");
         duties.ready();
         set(State.ACTIVE);
-        try (MqttServer server = server()) {
+        try (TestServer server = server()) {
             server.start();
-            Forwarding forwarding =
-                    server.forward(stored, duties, forward -> forward.tenant().isDefault() ? ofDefault : ofAcme);
+            Forwarding forwarding = server.mqtt.forward(
+                    stored, duties, forward -> forward.tenant().isDefault() ? ofDefault : ofAcme);
             for (Tenant each : List.of(Tenant.DEFAULT, ACME)) {
                 finish(stored.put(version -> new Forward(
                                 "f",

@@ -14,13 +14,13 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits.Ban;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits.PerAddress;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.OverloadSettings;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -42,14 +42,14 @@ final class GateServerTest {
     }
 
     private static ConnectionLimits limits(PerAddress perAddress, Ban flapping) {
-        return new ConnectionLimits(0, 10_000, perAddress, flapping, ConnectionLimits.DEFAULT.failures());
+        return new ConnectionLimits(0, 10_000, perAddress, flapping, TestSettings.CONNECTION_LIMITS.failures());
     }
 
     @Test
     void closesManySilentConnectionsAndServesOthers() throws Exception {
-        MqttServer server = servers.start(ConnectSettings.builder().with(s -> {
+        MqttServer server = servers.start(TestSettings.defaults().with(s -> {
             s.connectTimeout = Duration.ofSeconds(5);
-            s.connectionLimits = limits(new PerAddress(0, 0, 0), ConnectionLimits.DEFAULT.flapping());
+            s.connectionLimits = limits(new PerAddress(0, 0, 0), TestSettings.CONNECTION_LIMITS.flapping());
         }));
         RawClient healthy = servers.client(server, "healthy");
         List<RawClient> silent = new ArrayList<>();
@@ -70,8 +70,9 @@ final class GateServerTest {
 
     @Test
     void limitsPendingConnectionsOfOneAddressAndServesOthers() throws Exception {
-        MqttServer server = servers.start(ConnectSettings.builder()
-                .with(s -> s.connectionLimits = limits(new PerAddress(0, 0, 20), ConnectionLimits.DEFAULT.flapping())));
+        MqttServer server = servers.start(TestSettings.defaults()
+                .with(s -> s.connectionLimits =
+                        limits(new PerAddress(0, 0, 20), TestSettings.CONNECTION_LIMITS.flapping())));
         RawClient healthy = servers.client(server, "healthy");
         for (int i = 0; i < 20; i++) {
             servers.openConnection(server);
@@ -87,7 +88,7 @@ final class GateServerTest {
 
     @Test
     void limitsTheConnectRateAndServesConnectedClients() throws Exception {
-        MqttServer server = servers.start(ConnectSettings.builder()
+        MqttServer server = servers.start(TestSettings.defaults()
                 .with(s -> s.connectionLimits = limits(new PerAddress(0, 50, 0), TestGateway.NO_BAN)));
         RawClient healthy = servers.client(server, "healthy");
         int in = 0;
@@ -113,9 +114,9 @@ final class GateServerTest {
 
     @Test
     void bansAFlappingClientForAWhile() throws Exception {
-        MqttServer server = servers.start(ConnectSettings.builder()
+        MqttServer server = servers.start(TestSettings.defaults()
                 .with(s -> s.connectionLimits = limits(
-                        ConnectionLimits.DEFAULT.perAddress(),
+                        TestSettings.CONNECTION_LIMITS.perAddress(),
                         new Ban(5, Duration.ofMinutes(1), Duration.ofSeconds(1)))));
         RawClient healthy = servers.client(server, "healthy");
         for (int i = 0; i < 5; i++) {
@@ -133,7 +134,7 @@ final class GateServerTest {
 
     @Test
     void slowsPublishersOnlyWhenTheStoreIsSilent() throws Exception {
-        MqttServer server = servers.start(ConnectSettings.builder()
+        MqttServer server = servers.start(TestSettings.defaults()
                 .with(s -> s.overload =
                         new OverloadSettings(0, 0, Duration.ZERO, Duration.ofMillis(100), Duration.ofMillis(200))));
         RawClient subscriber = servers.client(server, "subscriber");

@@ -28,10 +28,10 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,8 +49,8 @@ final class HostileClientsTest {
     private static final String DEEP = "a/".repeat(10_000) + "a";
 
     private final FakePorts fakes = new FakePorts();
-    private final MqttServer server = new MqttServer(
-            ConnectSettings.builder()
+    private final TestServer server = new TestServer(
+            TestSettings.defaults()
                     .with(s -> {
                         s.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0));
                         s.eventLoops = 2;

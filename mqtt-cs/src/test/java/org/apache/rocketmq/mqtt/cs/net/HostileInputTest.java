@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -35,8 +35,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class HostileInputTest {
 
     private final FakePorts fakes = new FakePorts();
-    private final MqttServer server = new MqttServer(
-            ConnectSettings.builder()
+    private final TestServer server = new TestServer(
+            TestSettings.defaults()
                     .with(s -> {
                         s.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0));
                         s.eventLoops = 2;
@@ -44,9 +44,9 @@ final class HostileInputTest {
                         s.connectionLimits = new ConnectionLimits(
                                 0,
                                 10_000,
-                                ConnectionLimits.DEFAULT.perAddress(),
+                                TestSettings.CONNECTION_LIMITS.perAddress(),
                                 TestGateway.NO_BAN,
-                                ConnectionLimits.DEFAULT.failures()); // some clients connect hundreds of times
+                                TestSettings.CONNECTION_LIMITS.failures()); // some clients connect hundreds of times
                         s.overload = TestGateway.NO_OVERLOAD;
                     })
                     .build(),

@@ -25,10 +25,10 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -42,8 +42,8 @@ final class MqttServerTest {
         servers.close();
     }
 
-    private static ConnectSettings.Builder settings() {
-        return ConnectSettings.builder().with(s -> s.overload = TestGateway.NO_OVERLOAD);
+    private static TestSettings settings() {
+        return TestSettings.defaults().with(s -> s.overload = TestGateway.NO_OVERLOAD);
     }
 
     @Test
@@ -56,7 +56,7 @@ final class MqttServerTest {
     @Test
     void namesAnAddressThatIsInUse() {
         int taken = servers.start(settings()).address().getPort();
-        MqttServer second = new MqttServer(
+        TestServer second = new TestServer(
                 settings()
                         .with(s -> s.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", taken)))
                         .build(),
@@ -264,7 +264,7 @@ final class MqttServerTest {
 
     @Test
     void storesTheWillsOfClosedConnections() throws Exception {
-        MqttServer server = servers.start(settings());
+        MqttServer server = servers.start(settings().with(s -> s.willDelay = Duration.ZERO));
         for (int i = 0; i < 10; i++) {
             RawClient client = servers.openConnection(server);
             client.send(connectWithWill("c" + i, "will", "w" + i));

@@ -24,10 +24,8 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
-import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
-import org.apache.rocketmq.mqtt.cs.TlsSettings;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,9 +51,9 @@ final class PipelinedPacketsTest {
         authority = TestAuthority.in(folder, "root");
         TlsFiles files = authority.server("gateway").write(folder, "server");
         server = new ServerUnderTest(
-                ConnectSettings.builder(),
+                TestSettings.defaults(),
                 Listener.tcp("tcp", "127.0.0.1", 0),
-                Listener.tcp("tls", "127.0.0.1", 0).with(TlsSettings.of(files.certificate(), files.key())),
+                Listener.tcp("tls", "127.0.0.1", 0).with(TestSettings.tls(files.certificate(), files.key())),
                 Listener.tcp("ws", "127.0.0.1", 0).withWebSocket("/mqtt"));
         for (int i = 0; i < 2; i++) {
             bystanders.add(server.with(RawClient.connected(server.address("tcp"), "bystander" + i)));
@@ -216,7 +214,7 @@ final class PipelinedPacketsTest {
     void aClientOverTheReceiveMaximumCanGoOnWritingAndReadsTheReason() throws Exception {
         RawClient client = open("tcp");
         client.send(Bytes5.connect("flood"));
-        int most = ProtocolOptions.DEFAULT.receiveMaximum();
+        int most = TestSettings.defaults().receiveMaximum;
         client.send(IntStream.rangeClosed(1, most + 1)
                 .mapToObj(id -> Bytes5.publish("a", "", 2, id))
                 .toArray(byte[][]::new));

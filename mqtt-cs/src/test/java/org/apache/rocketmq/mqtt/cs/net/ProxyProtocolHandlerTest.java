@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,7 +117,7 @@ final class ProxyProtocolHandlerTest {
 
     @Test
     void closesAConnectionWithoutAHeader() throws Exception {
-        ConnectSettings.Builder hasty = ConnectSettings.builder().with(s -> s.connectTimeout = Duration.ofMillis(200));
+        TestSettings hasty = TestSettings.defaults().with(s -> s.connectTimeout = Duration.ofMillis(200));
         try (ServerUnderTest server = new ServerUnderTest(hasty, balanced())) {
             RawClient silent = server.with(new RawClient(server.address("tcp")));
             RawClient slow = server.with(new RawClient(server.address("tcp")));
@@ -133,14 +133,12 @@ final class ProxyProtocolHandlerTest {
         TestAuthority authority = TestAuthority.in(folder, "root");
         TlsFiles files = authority.server("server").write(folder, "server");
         Listener listener = balanced()
-                .with(new TlsSettings(
+                .with(TestSettings.tls(
                         files.certificate(),
                         files.key(),
                         new TlsSettings.Clients(files.trust(), true, null),
-                        TlsSettings.PROTOCOLS,
-                        TlsSettings.CIPHERS,
                         TlsSettings.Library.AUTO,
-                        TlsSettings.DEFAULT_RELOAD));
+                        TestSettings.TLS_RELOAD));
         try (ServerUnderTest server = new ServerUnderTest(listener)) {
             RawClient plain = server.with(new RawClient(server.address("tcp")));
             plain.send(V1);

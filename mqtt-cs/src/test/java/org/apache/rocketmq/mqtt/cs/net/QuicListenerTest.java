@@ -50,11 +50,11 @@ import org.apache.rocketmq.mqtt.cs.BadLink;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ChainCheck;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.auth.AnonymousAuthenticator;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
@@ -62,6 +62,7 @@ import org.apache.rocketmq.mqtt.cs.front.Front;
 import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
 import org.apache.rocketmq.mqtt.cs.guard.TestLoad;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
+import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
 import org.apache.rocketmq.mqtt.cs.quic.QuicListener;
 import org.apache.rocketmq.mqtt.cs.quic.QuicTls;
 import org.junit.jupiter.api.BeforeEach;
@@ -99,14 +100,8 @@ final class QuicListenerTest {
                 "quic",
                 "127.0.0.1",
                 port,
-                new TlsSettings(
-                        files.certificate(),
-                        files.key(),
-                        clients,
-                        TlsSettings.PROTOCOLS,
-                        TlsSettings.CIPHERS,
-                        TlsSettings.Library.AUTO,
-                        Duration.ofMillis(20)));
+                TestSettings.tls(
+                        files.certificate(), files.key(), clients, TlsSettings.Library.AUTO, Duration.ofMillis(20)));
     }
 
     private ServerUnderTest server() {
@@ -132,9 +127,9 @@ final class QuicListenerTest {
 
     @Test
     void carriesLargeMessagesAndWillsAtAFront() throws Exception {
-        LinkSecurity secret = new LinkSecurity("a secret of the fronts", null);
+        LinkSecurity secret = new LinkSecurity("a secret of the fronts", null, AlsoAccepted.NOTHING);
         try (ServerUnderTest server = new ServerUnderTest()) {
-            ConnectSettings.Builder clients = ConnectSettings.builder();
+            TestSettings clients = TestSettings.defaults();
             clients.eventLoops = 2;
             clients.listeners = List.of(quic(0, null));
             List<String> gateways =
@@ -425,7 +420,7 @@ final class QuicListenerTest {
     @Test
     void theLimitOfConnectionsCoversHandshakes() throws Exception {
         try (ServerUnderTest server =
-                new ServerUnderTest(ConnectSettings.builder().with(s -> s.maxConnections = 1), quic(0, null))) {
+                new ServerUnderTest(TestSettings.defaults().with(s -> s.maxConnections = 1), quic(0, null))) {
             KwikClient first = open(server);
 
             assertThatThrownBy(() -> open(server)).hasMessageContaining("transport error 2");
@@ -438,10 +433,10 @@ final class QuicListenerTest {
 
     @Test
     void failedLoginsBanTheAddress() throws Exception {
-        ConnectionLimits usual = ConnectionLimits.DEFAULT;
+        ConnectionLimits usual = TestSettings.CONNECTION_LIMITS;
         ConnectionLimits.Ban failures = new ConnectionLimits.Ban(1, Duration.ofHours(1), Duration.ofHours(1));
         try (ServerUnderTest server = new ServerUnderTest(
-                ConnectSettings.builder()
+                TestSettings.defaults()
                         .with(s -> s.connectionLimits =
                                 new ConnectionLimits(0, 0, usual.perAddress(), usual.flapping(), failures)),
                 fakes -> fakes.authenticator =
@@ -498,7 +493,7 @@ final class QuicListenerTest {
         assertThat(tenants.replace(acme, null, new TenantEntry(acme, TenantEntry.State.ACTIVE, 1, names)))
                 .isCompletedWithValue(true);
         try (ServerUnderTest server = new ServerUnderTest(
-                ConnectSettings.builder(),
+                TestSettings.defaults(),
                 fakes -> {
                     fakes.tenants = tenants;
                     fakes.authenticator = new AnonymousAuthenticator();
@@ -548,8 +543,7 @@ final class QuicListenerTest {
                 Duration.ZERO,
                 true,
                 Duration.ofMillis(300));
-        ConnectSettings.Builder settings =
-                ConnectSettings.builder().with(s -> s.connectTimeout = Duration.ofMillis(200));
+        TestSettings settings = TestSettings.defaults().with(s -> s.connectTimeout = Duration.ofMillis(200));
         Set<Integer> lost = IntStream.rangeClosed(-1_000, -2).boxed().collect(Collectors.toSet());
         try (ServerUnderTest server = new ServerUnderTest(settings, Listener.quic("quic", "127.0.0.1", 0, tls));
                 UdpRelay relay = new UdpRelay(server.address("quic"), lost)) {

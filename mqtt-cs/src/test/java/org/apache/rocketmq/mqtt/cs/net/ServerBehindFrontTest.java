@@ -19,25 +19,25 @@ import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
-import org.apache.rocketmq.mqtt.cs.RestartSettings;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.front.Front;
 import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
+import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An MQTT server without listeners of its own, behind a front. */
 final class ServerBehindFrontTest {
-    private static final LinkSecurity SECRET = new LinkSecurity("a secret of the fronts", null);
+    private static final LinkSecurity SECRET = new LinkSecurity("a secret of the fronts", null, AlsoAccepted.NOTHING);
     private static final Listener TCP = Listener.tcp("mqtt", "127.0.0.1", 0);
 
     private final CountingMeters meters = new CountingMeters();
 
     private Front front(ServerUnderTest server, Listener listener) {
-        ConnectSettings.Builder settings = ConnectSettings.builder();
+        TestSettings settings = TestSettings.defaults();
         settings.eventLoops = 2;
         settings.listeners = List.of(listener);
         List<String> gateways =
@@ -71,12 +71,10 @@ final class ServerBehindFrontTest {
     void getsTheOriginThroughProxyProtocolTlsAndWebSocket(@TempDir Path folder) throws Exception {
         TestAuthority authority = TestAuthority.in(folder, "root");
         TlsFiles files = authority.server("front").write(folder, "front");
-        TlsSettings tls = new TlsSettings(
+        TlsSettings tls = TestSettings.tls(
                 files.certificate(),
                 files.key(),
                 new TlsSettings.Clients(authority.file(), true, null),
-                TlsSettings.PROTOCOLS,
-                TlsSettings.CIPHERS,
                 TlsSettings.Library.AUTO,
                 Duration.ZERO);
         Listener listener = TCP.with(tls).withWebSocket("/mqtt").withBalancers(List.of(Network.parse("127.0.0.0/8")));
@@ -112,7 +110,7 @@ final class ServerBehindFrontTest {
 
     @Test
     void aSessionOutlastsADrain() throws Exception {
-        ConnectSettings.Builder settings = ConnectSettings.builder();
+        TestSettings settings = TestSettings.defaults();
         settings.maxConnections = 1;
         try (ServerUnderTest server = new ServerUnderTest(settings);
                 Front front = front(server, TCP)) {
@@ -151,7 +149,7 @@ final class ServerBehindFrontTest {
 
     @Test
     void afterItsTimeOutAStopStillMovesSessionsAndShutsDownTheOthers() throws Exception {
-        ConnectSettings.Builder settings = ConnectSettings.builder();
+        TestSettings settings = TestSettings.defaults();
         settings.closeTimeout = Duration.ofSeconds(1);
         try (ServerUnderTest server = new ServerUnderTest(settings, TCP);
                 Front front = front(server, TCP)) {
@@ -237,8 +235,9 @@ final class ServerBehindFrontTest {
 
     @Test
     void theNextGatewayPublishesTheWillOfAClientThatHasWaitedTooLong() throws Exception {
-        ConnectSettings.Builder settings = ConnectSettings.builder();
-        settings.restarts = new RestartSettings(Duration.ZERO, Duration.ofMillis(1), false);
+        TestSettings settings = TestSettings.defaults();
+        settings.moveTimeout = Duration.ofMillis(1);
+        settings.willDelay = Duration.ZERO;
         try (ServerUnderTest server = new ServerUnderTest(settings);
                 Front front = front(server, TCP)) {
             RawClient client = server.with(new RawClient(addressOf(front)));

@@ -22,11 +22,10 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
-import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 
@@ -41,33 +40,31 @@ final class ServerUnderTest implements Closeable {
 
     private final long memoryBefore = PooledByteBufAllocator.DEFAULT.pinnedDirectMemory();
     private final List<Closeable> open = new ArrayList<>();
-    private final MqttServer server;
+    private final TestServer server;
 
     ServerUnderTest(Listener... listeners) {
-        this(ConnectSettings.builder(), listeners);
+        this(TestSettings.defaults(), listeners);
     }
 
-    ServerUnderTest(ConnectSettings.Builder settings, Listener... listeners) {
+    ServerUnderTest(TestSettings settings, Listener... listeners) {
         this(settings, fakes -> {}, listeners);
     }
 
-    ServerUnderTest(ConnectSettings.Builder settings, Consumer<FakePorts> changes, Listener... listeners) {
+    ServerUnderTest(TestSettings settings, Consumer<FakePorts> changes, Listener... listeners) {
         fakes.authenticator = credentials -> {
             seen.add(credentials);
             return CompletableFuture.completedStage(new Accepted("somebody"));
         };
         changes.accept(fakes);
-        server = new MqttServer(
+        server = new TestServer(
                 settings.with(s -> {
                             s.eventLoops = 2;
                             s.listeners = List.of(listeners);
                         })
                         .build(),
                 fakes.ports(),
-                null,
-                TestGateway.devices(fakes),
-                AutoSubscriptions.NONE);
-        server.observe(new TrafficObserver() {
+                TestGateway.devices(fakes));
+        server.mqtt.observe(new TrafficObserver() {
             @Override
             public void refused(RefusedConnection connection) {
                 refused.add(connection);
@@ -80,23 +77,23 @@ final class ServerUnderTest implements Closeable {
     }
 
     InetSocketAddress address(String listener) {
-        return Objects.requireNonNull(server.addresses().get(listener), listener);
+        return Objects.requireNonNull(server.mqtt.addresses().get(listener), listener);
     }
 
     List<Channel> channels() {
-        return server.connections.all();
+        return server.mqtt.connections.all();
     }
 
     InetSocketAddress acceptFronts(LinkSecurity security) {
-        return server.acceptFronts(new InetSocketAddress("127.0.0.1", 0), security, () -> true);
+        return server.mqtt.acceptFronts(new InetSocketAddress("127.0.0.1", 0), security, () -> true);
     }
 
     OverloadMonitor overload() {
-        return server.node.overload();
+        return server.mqtt.node.overload();
     }
 
     void drainWhile(BooleanSupplier isWanted) {
-        server.clients().drain(isWanted);
+        server.mqtt.clients().drain(isWanted);
     }
 
     <T extends Closeable> T with(T client) {

@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.front.Front;
 import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
 
@@ -24,8 +24,8 @@ final class Servers {
     private final List<AutoCloseable> open = new ArrayList<>();
     private final long memoryBefore = PooledByteBufAllocator.DEFAULT.pinnedDirectMemory();
 
-    MqttServer start(ConnectSettings.Builder settings) {
-        MqttServer server = new MqttServer(
+    MqttServer start(TestSettings settings) {
+        TestServer server = new TestServer(
                 settings.with(s -> {
                             s.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0));
                             s.eventLoops = 2;
@@ -33,7 +33,7 @@ final class Servers {
                         .build(),
                 fakes.ports());
         server.start();
-        return with(server);
+        return with(server).mqtt;
     }
 
     /** Connects a client. */

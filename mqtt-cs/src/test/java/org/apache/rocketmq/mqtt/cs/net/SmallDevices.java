@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 
 /** What the tests of devices with little memory share. */
@@ -42,7 +43,7 @@ final class SmallDevices {
                 TlsSettings.PROTOCOLS,
                 TlsSettings.CIPHERS,
                 library,
-                TlsSettings.DEFAULT_RELOAD,
+                TestSettings.TLS_RELOAD,
                 false,
                 Duration.ofSeconds(30));
     }

@@ -24,10 +24,12 @@ import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.front.Front;
 import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
+import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,8 +45,8 @@ final class SmallDevicesTest extends TlsTestBase {
     void allRecordsAreSmall(String protocol, boolean hasFront) throws Exception {
         TlsFiles files = authority.server("first").write(folder, "server");
         Listener listener = listener(SmallDevices.mutual(files, authority, library));
-        LinkSecurity secret = new LinkSecurity("a secret of the fronts", null);
-        ConnectSettings ofFront = ConnectSettings.builder()
+        LinkSecurity secret = new LinkSecurity("a secret of the fronts", null, AlsoAccepted.NOTHING);
+        ConnectSettings ofFront = TestSettings.defaults()
                 .with(s -> s.listeners = List.of(listener))
                 .build();
         try (ServerUnderTest server = new ServerUnderTest(listener, Listener.tcp("tcp", "127.0.0.1", 0));

@@ -33,9 +33,9 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
 import org.apache.rocketmq.mqtt.cs.ConnectQueue;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings.Clients;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
@@ -144,7 +144,7 @@ final class TlsListenerTest extends TlsTestBase {
 
     @Test
     void closesAnUnfinishedHandshake() throws Exception {
-        ConnectSettings.Builder hasty = ConnectSettings.builder().with(s -> s.connectTimeout = Duration.ofMillis(200));
+        TestSettings hasty = TestSettings.defaults().with(s -> s.connectTimeout = Duration.ofMillis(200));
         try (ServerUnderTest server = new ServerUnderTest(hasty, listener(terms))) {
             RawClient silent = server.with(new RawClient(server.address("tls")));
             RawClient slow = server.with(new RawClient(server.address("tls")));
@@ -273,22 +273,22 @@ final class TlsListenerTest extends TlsTestBase {
     @Test
     void doesNotStartWithoutItsFiles() throws Exception {
         Path missing = folder.resolve("missing.pem");
-        refused(TlsSettings.of(missing, terms.key()), missing + ": cannot be read");
-        refused(TlsSettings.of(terms.certificate(), missing), missing + ": cannot be read");
+        refused(TestSettings.tls(missing, terms.key()), missing + ": cannot be read");
+        refused(TestSettings.tls(terms.certificate(), missing), missing + ": cannot be read");
         refused(with(new Clients(missing, true, null)), missing + ": cannot be read");
-        refused(TlsSettings.of(terms.key(), terms.key()), terms.key() + ": contains no certificate");
+        refused(TestSettings.tls(terms.key(), terms.key()), terms.key() + ": contains no certificate");
         refused(
-                TlsSettings.of(terms.certificate(), terms.certificate()),
+                TestSettings.tls(terms.certificate(), terms.certificate()),
                 terms.certificate() + ": contains no private key");
         Path other = authority.server("x").write(folder, "other").key();
-        refused(TlsSettings.of(terms.certificate(), other), other + ": not the key of its certificate, CN=first");
+        refused(TestSettings.tls(terms.certificate(), other), other + ": not the key of its certificate, CN=first");
 
         refused(with(new Clients(authority.file(), true, terms.key())), terms.key() + ": contains no revocation list");
     }
 
     private static void refused(TlsSettings terms, String message) {
-        MqttServer server = new MqttServer(
-                ConnectSettings.builder()
+        TestServer server = new TestServer(
+                TestSettings.defaults()
                         .with(s -> s.listeners = List.of(listener(terms)))
                         .build(),
                 new FakePorts().ports());
@@ -309,7 +309,9 @@ final class TlsListenerTest extends TlsTestBase {
                 Stream.concat(TlsSettings.CIPHERS.stream(), TlsSettings.CBC_CIPHERS.stream())
                         .toList(),
                 library,
-                terms.reload());
+                terms.reload(),
+                terms.listsAuthorities(),
+                terms.handshakeTimeout());
         String cbc = "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256";
         String gcm = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256";
         try (ServerUnderTest server = new ServerUnderTest(

@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings.Clients;
 import org.apache.rocketmq.mqtt.cs.TlsSettings.Library;
@@ -49,7 +50,7 @@ abstract class TlsTestBase {
     }
 
     TlsSettings terms(Path certificate, Path key, @Nullable Clients clients) {
-        return new TlsSettings(certificate, key, clients, TlsSettings.PROTOCOLS, TlsSettings.CIPHERS, library, SOON);
+        return TestSettings.tls(certificate, key, clients, library, SOON);
     }
 
     TlsSettings with(Clients clients) {

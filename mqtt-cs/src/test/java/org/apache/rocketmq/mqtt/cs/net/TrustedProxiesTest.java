@@ -18,14 +18,15 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.ProxyTrust;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.front.Front;
 import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
+import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,14 +52,14 @@ final class TrustedProxiesTest {
     @Parameter
     boolean hasFront;
 
-    private final ConnectSettings.Builder settings = ConnectSettings.builder();
+    private final TestSettings settings = TestSettings.defaults();
     private ServerUnderTest server;
     private Front front;
     private InetSocketAddress address;
 
     private void start(Listener listener) {
         server = new ServerUnderTest(settings, listener);
-        LinkSecurity secret = new LinkSecurity("a secret of the fronts", null);
+        LinkSecurity secret = new LinkSecurity("a secret of the fronts", null, AlsoAccepted.NOTHING);
         List<String> gateways =
                 List.of("127.0.0.1:" + server.acceptFronts(secret).getPort());
         front = Servers.startFront(new FrontSettings(settings.build(), gateways, secret), new CountingMeters());
@@ -103,7 +104,7 @@ final class TrustedProxiesTest {
 
     @Test
     void theLimitsOfAnAddressApplyToEachBrowser() throws IOException {
-        ConnectionLimits usual = ConnectionLimits.DEFAULT;
+        ConnectionLimits usual = TestSettings.CONNECTION_LIMITS;
         settings.connectionLimits = new ConnectionLimits(
                 0, 0, new ConnectionLimits.PerAddress(1, 0, 0), usual.flapping(), usual.failures());
         start(WS.with(new ProxyTrust(HERE, false)));
@@ -146,14 +147,12 @@ final class TrustedProxiesTest {
     void theNameReplacesTheCertificateOfABalancerThatEncryptsAgain(@TempDir Path folder) throws IOException {
         TestAuthority authority = TestAuthority.in(folder, "root");
         TlsFiles files = authority.server("gateway").write(folder, "gateway");
-        start(NAMED.with(new TlsSettings(
+        start(NAMED.with(TestSettings.tls(
                 files.certificate(),
                 files.key(),
                 new TlsSettings.Clients(authority.file(), true, null),
-                TlsSettings.PROTOCOLS,
-                TlsSettings.CIPHERS,
                 TlsSettings.Library.AUTO,
-                TlsSettings.DEFAULT_RELOAD)));
+                TestSettings.TLS_RELOAD)));
 
         Credentials login = loginOf(
                 send(header(TLS | SHOWN_NOW, 0)).encrypt(address, authority.trusting(authority.client("balancer"))));

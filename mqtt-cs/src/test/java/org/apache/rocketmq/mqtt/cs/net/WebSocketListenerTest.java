@@ -37,8 +37,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +58,7 @@ final class WebSocketListenerTest {
 
     private TlsSettings terms(TestAuthority authority) {
         TlsFiles files = authority.server("server").write(folder, "server");
-        return TlsSettings.of(files.certificate(), files.key());
+        return TestSettings.tls(files.certificate(), files.key());
     }
 
     private static RawClient openConnection(ServerUnderTest server) throws IOException {
@@ -149,7 +149,7 @@ final class WebSocketListenerTest {
 
     @Test
     void closesAConnectionWithoutARequest() throws Exception {
-        ConnectSettings.Builder hasty = ConnectSettings.builder().with(s -> s.connectTimeout = Duration.ofMillis(300));
+        TestSettings hasty = TestSettings.defaults().with(s -> s.connectTimeout = Duration.ofMillis(300));
         try (ServerUnderTest server = new ServerUnderTest(hasty, WS)) {
             RawClient slow = openConnection(server);
             slow.send(utf8("GET /mqtt HTTP/1.1\r\nHost: x"));

@@ -67,7 +67,8 @@ class PeerConnectionsTest {
                 Duration.ofMillis(1_200),
                 Duration.ofMillis(1_500),
                 null,
-                lease);
+                lease,
+                AlsoAccepted.NOTHING);
         PeerConnections node = new PeerConnections(Host.system(), network, settings, counting);
         node.serve(Service.TAKEOVER, (caller, request) -> CompletableFuture.completedStage(request));
         open.add(node);
@@ -234,10 +235,10 @@ class PeerConnectionsTest {
     void unansweredRequestsFailAndTheConnectionStays() {
         PeerConnections one = node(SECRET, meters);
         PeerConnections two = node(SECRET, meters2);
-        two.serve(Service.ARRIVALS, (caller, request) -> new CompletableFuture<>());
+        two.serve(Service.FIGURES, (caller, request) -> new CompletableFuture<>());
         connect(one, two);
 
-        assertFails(one.ask("two", Service.ARRIVALS, HELLO), Category.RETRY, "no answer in time");
+        assertFails(one.ask("two", Service.FIGURES, HELLO), Category.RETRY, "no answer in time");
         assertThat(meters.count("mqtt_peer_failed", "reason", "late")).isOne();
         assertThat(one.isLinked("two")).isTrue();
     }
@@ -246,19 +247,19 @@ class PeerConnectionsTest {
     void limitsPendingRequestsUntilTheyFail() {
         PeerConnections one = node(SECRET, meters);
         PeerConnections two = node(SECRET, meters2);
-        two.serve(Service.ARRIVALS, (caller, request) -> new CompletableFuture<>());
+        two.serve(Service.FIGURES, (caller, request) -> new CompletableFuture<>());
         connect(one, two);
 
         Payload large = Payload.of(new byte[PeerFrame.MAX_BYTES]);
         List<CompletionStage<Payload>> asked = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
-            asked.add(one.ask("two", Service.ARRIVALS, large));
+            asked.add(one.ask("two", Service.FIGURES, large));
         }
 
         assertFails(asked.get(7), Category.RETRY, "too many pending requests");
         assertThat(meters.count("mqtt_peer_failed", "reason", "full")).isOne();
         assertFails(asked.get(0), Category.RETRY, "in time");
-        await().untilAsserted(() -> assertFails(one.ask("two", Service.ARRIVALS, large), Category.RETRY, "in time"));
+        await().untilAsserted(() -> assertFails(one.ask("two", Service.FIGURES, large), Category.RETRY, "in time"));
     }
 
     /** For example a stopped process: its sockets stay open. */
@@ -270,7 +271,7 @@ class PeerConnectionsTest {
             welcome(one, frozen);
 
             CompletionStage<Payload> takeover = one.ask("two", Service.TAKEOVER, HELLO);
-            assertFails(one.ask("two", Service.ARRIVALS, HELLO), Category.RETRY, "in time");
+            assertFails(one.ask("two", Service.FIGURES, HELLO), Category.RETRY, "in time");
             assertFails(takeover, Category.RETRY, "connection lost");
             assertThat(one.hasStopped("two")).isFalse();
             await().until(() -> !one.isLinked("two"));
@@ -312,14 +313,14 @@ class PeerConnectionsTest {
         patience = Duration.ofSeconds(30);
         PeerConnections one = node(SECRET, meters);
         PeerConnections two = node(SECRET, meters2);
-        two.serve(Service.ARRIVALS, (caller, request) -> new CompletableFuture<>());
+        two.serve(Service.FIGURES, (caller, request) -> new CompletableFuture<>());
         List<String> linked = new CopyOnWriteArrayList<>();
         one.onLink(linked::add);
         one.bind("one");
         view.add("two", two.bind("two"), 1);
         one.follow(view);
         await().until(() -> one.isLinked("two"));
-        CompletionStage<Payload> lost = one.ask("two", Service.ARRIVALS, HELLO);
+        CompletionStage<Payload> lost = one.ask("two", Service.FIGURES, HELLO);
 
         two.close();
         assertFails(lost, Category.RETRY, "connection lost");
@@ -428,7 +429,7 @@ class PeerConnectionsTest {
             RawPeer caller = welcome(one, frozen);
             await().until(() -> !one.isLinked("two"));
             CompletionStage<Payload> takeover = one.ask("two", Service.TAKEOVER, HELLO);
-            assertFails(one.ask("two", Service.ARRIVALS, HELLO), Category.RETRY, "cannot be reached");
+            assertFails(one.ask("two", Service.FIGURES, HELLO), Category.RETRY, "cannot be reached");
 
             PeerFrame frame = caller.receive();
             while (frame instanceof PeerFrame.Ping) {

@@ -226,7 +226,7 @@ final class PeerLinkTest {
         fallSilent();
 
         CompletableFuture<Payload> during = ask(service, HELLO);
-        assertFailed(ask(Service.ARRIVALS, HELLO), "cannot be reached");
+        assertFailed(ask(Service.FIGURES, HELLO), "cannot be reached");
         pass(SETTINGS.askTimeout().multipliedBy(2));
         answerLastRequest();
 
@@ -251,9 +251,9 @@ final class PeerLinkTest {
     void eachRequestExpiresAtItsOwnDeadline() {
         Duration half = SETTINGS.askTimeout().dividedBy(2);
         connect();
-        CompletableFuture<Payload> first = ask(Service.ARRIVALS, HELLO);
+        CompletableFuture<Payload> first = ask(Service.FIGURES, HELLO);
         pass(half);
-        CompletableFuture<Payload> second = ask(Service.ARRIVALS, HELLO);
+        CompletableFuture<Payload> second = ask(Service.FIGURES, HELLO);
 
         pass(half);
         assertFailed(first, "no answer in time");
@@ -266,7 +266,7 @@ final class PeerLinkTest {
     @Test
     void anAnswerAfterItsDeadlineDoesNotEndTheConnection() {
         connect();
-        CompletableFuture<Payload> late = ask(Service.ARRIVALS, HELLO);
+        CompletableFuture<Payload> late = ask(Service.FIGURES, HELLO);
         pass(SETTINGS.askTimeout());
         assertFailed(late, "no answer in time");
 
@@ -295,15 +295,15 @@ final class PeerLinkTest {
         socket().delaysWrites = true;
         List<CompletableFuture<Payload>> asked = new ArrayList<>();
         for (int i = 0; i < 7; i++) {
-            asked.add(ask(Service.ARRIVALS, large));
+            asked.add(ask(Service.FIGURES, large));
         }
         pass(SETTINGS.askTimeout());
         asked.forEach(each -> assertFailed(each, "no answer in time"));
 
-        assertFailed(ask(Service.ARRIVALS, large), "too many pending requests");
+        assertFailed(ask(Service.FIGURES, large), "too many pending requests");
         socket().finishWrites();
 
-        assertThat(ask(Service.ARRIVALS, large)).isNotDone();
+        assertThat(ask(Service.FIGURES, large)).isNotDone();
     }
 
     @Test

@@ -69,7 +69,9 @@ final class PeerTlsTest {
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(3),
                 Duration.ofSeconds(10),
-                tls);
+                tls,
+                Duration.ofSeconds(3),
+                AlsoAccepted.NOTHING);
         PeerConnections node = new PeerConnections(Host.system(), Network.system(), settings, counting);
         node.serve(Service.TAKEOVER, (caller, request) -> CompletableFuture.completedStage(request));
         open.add(node);
@@ -162,7 +164,9 @@ final class PeerTlsTest {
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(3),
                 Duration.ofMillis(500),
-                authority.issue("one"));
+                authority.issue("one"),
+                Duration.ofSeconds(3),
+                AlsoAccepted.NOTHING);
         PeerConnections node = new PeerConnections(Host.system(), Network.system(), hasty, meters);
         open.add(node);
         RawPeer mute = new RawPeer("127.0.0.1", node.bind("one"));

@@ -39,7 +39,9 @@ final class UntrustedPeersTest {
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(20),
                 Duration.ofSeconds(20),
-                null);
+                null,
+                Duration.ofSeconds(20),
+                AlsoAccepted.NOTHING);
         PeerConnections node = new PeerConnections(Host.system(), Network.system(), settings, meters);
         node.serve(Service.TAKEOVER, (caller, request) -> {
             served.incrementAndGet();

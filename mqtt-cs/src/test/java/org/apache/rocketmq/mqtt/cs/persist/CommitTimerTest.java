@@ -14,7 +14,7 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,7 @@ final class CommitTimerTest {
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final CommitTimer timer = new CommitTimer(
-            metadata, channel.eventLoop(), ConnectSettings.builder().build());
+            metadata, channel.eventLoop(), TestSettings.defaults().build());
 
     /** When each session has changed. They are written in this order. */
     private final List<Integer> changedAt = new ArrayList<>();

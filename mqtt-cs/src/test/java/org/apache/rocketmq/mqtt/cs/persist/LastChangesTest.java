@@ -68,7 +68,7 @@ final class LastChangesTest {
     }
 
     @Test
-    void readsTheEmptyAnswerOfEarlierReleasesAndRefusesOthers() {
+    void readsAnEmptyAnswerAndRefusesOthers() {
         byte[] valid = new LastChanges(1, List.of(held(3))).encode().bytes();
 
         assertThat(LastChanges.decode(Payload.EMPTY).changes()).isEmpty();

@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Slices;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ final class SessionWriterTest {
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final ConnectSettings settings = ConnectSettings.builder().build();
+    private final ConnectSettings settings = TestSettings.defaults().build();
 
     private record Progress(QueueName queue, String broker, long sentUpTo, List<Long> sentAhead)
             implements QueueProgress {}

@@ -4,11 +4,13 @@ package org.apache.rocketmq.mqtt.cs.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer.Result;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
 import org.junit.jupiter.api.Test;
@@ -22,17 +24,10 @@ final class QueueBindingsTest extends QueueTestBase {
         return new Binding(exchange, null, new Binding.Key(pattern));
     }
 
-    private static QueueDefinition definitionOf(User user) {
-        return Objects.requireNonNull(user.ask(new QueueRequest.Inspect()).status())
-                .definition();
-    }
-
     private static void follow(User user, Binding... ways) {
         List<Binding> wanted =
                 Stream.concat(Stream.of(OF_DECLARATION), Stream.of(ways)).toList();
-        assertThat(user.ask(QueueRequest.Rebind.of(definitionOf(user).ways(), wanted))
-                        .result())
-                .isEqualTo(Result.DONE);
+        user.rebind(seen -> wanted);
     }
 
     @Test
@@ -52,7 +47,7 @@ final class QueueBindingsTest extends QueueTestBase {
 
         assertThat(next.drain()).containsExactly("1", "2");
         passMillis(4_000);
-        assertThat(definitionOf(next).history()).isEmpty();
+        assertThat(next.definition().history()).isEmpty();
     }
 
     @Test
@@ -66,19 +61,32 @@ final class QueueBindingsTest extends QueueTestBase {
         store("$amqp/s/k", "too late");
 
         assertThat(user.drain()).containsExactly("1", "2");
-        assertThat(definitionOf(user).filters()).map(TopicFilter::value).isSubsetOf("a", "$amqp/s/k", "$amqp/x/k");
+        assertThat(user.definition().filters()).map(TopicFilter::value).isSubsetOf("a", "$amqp/s/k", "$amqp/x/k");
+    }
+
+    /** Adds subscriptions to the stored session of the queue, which no gateway holds. */
+    private void addToStoredQueue(List<TopicFilter> filters) {
+        Claim claim = await(fakes.metadata.claim(SESSION, false, null)).claim();
+        await(fakes.metadata.release(
+                claim,
+                filters.stream()
+                        .<SessionChange>map(each -> new SessionChange.Subscribed(
+                                each, Qos.AT_LEAST_ONCE, fakes.store.queueOf(each), fakes.store.recentPoint()))
+                        .toList()));
     }
 
     @Test
-    void filtersOfAnEarlierReleaseKeepTheirMessagesAndFollowLinks() {
-        User user = declare(DURABLE);
-        user.bind("$amqp/x/+");
-        user.bind("b");
+    void storedFiltersWithoutPeriodsKeepTheirMessagesAndFollowLinks() {
+        declare(DURABLE).close();
+        TopicFilter unbound = new TopicFilter("b");
+        addToStoredQueue(List.of(new TopicFilter("$amqp/x/+"), unbound));
         store("$amqp/x/k", "1");
         store("b", "2");
-        user.unbind("b");
+        QueueDefinition.Gap gap = new QueueDefinition.Gap(unbound, fakes.store.recentPoint(), null);
+        addToStoredQueue(new QueueDefinition(DURABLE, List.of(), List.of(gap)).pseudoFilters());
         store("b", "too late");
-        assertThat(definitionOf(user).periods()).isEmpty();
+        User user = requester(here);
+        assertThat(user.definition().periods()).isEmpty();
 
         follow(user, key("x", "+"), LINK, key("h", "#/z"));
         store("$amqp/s/k", "3");
@@ -90,11 +98,11 @@ final class QueueBindingsTest extends QueueTestBase {
     @Test
     void refusesAChangeThatRestsOnOtherBindings() {
         User user = declare(DURABLE);
-        List<Binding> seen = definitionOf(user).ways();
+        List<Binding> seen = user.definition().ways();
         follow(user, key("x", "k"));
 
         assertThat(requester(there).ask(QueueRequest.Rebind.of(seen, List.of())).result())
                 .isEqualTo(Result.CHANGED);
-        assertThat(definitionOf(user).ways()).containsExactlyInAnyOrder(OF_DECLARATION, key("x", "k"));
+        assertThat(user.definition().ways()).containsExactlyInAnyOrder(OF_DECLARATION, key("x", "k"));
     }
 }

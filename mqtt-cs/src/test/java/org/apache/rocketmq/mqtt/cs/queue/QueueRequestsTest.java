@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.internal.queue.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.InMemoryQueue;
@@ -111,8 +112,9 @@ final class QueueRequestsTest extends QueueTestBase {
         assertThat(user.waiting(new QueueRequest.Count())).isEqualTo(2);
         assertThat(consumer(third, 1).drain()).containsExactly("1", "2");
         passMillis(3_000);
+        QueueDefinition declared = new QueueDefinition(DURABLE, List.of(new TopicFilter("a")), List.of());
         assertThat(QueueDefinition.of(fakes.metadata.state(SESSION)))
-                .isEqualTo(new QueueDefinition(DURABLE, List.of(new TopicFilter("a")), List.of()));
+                .isEqualTo(declared.following(declared.ways(), StartPoint.EARLIEST));
     }
 
     @Test

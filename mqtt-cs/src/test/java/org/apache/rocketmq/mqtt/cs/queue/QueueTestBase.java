@@ -14,7 +14,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
+import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
+import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueSettings;
 import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -24,9 +28,9 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer.Result;
@@ -87,13 +91,25 @@ abstract class QueueTestBase {
         }
 
         void bind(String filter) {
-            assertThat(ask(new QueueRequest.Bind(new TopicFilter(filter))).result())
-                    .isEqualTo(Result.DONE);
+            Binding added = Binding.of(new TopicFilter(filter));
+            rebind(ways ->
+                    Stream.concat(ways.stream(), Stream.of(added)).distinct().toList());
         }
 
         void unbind(String filter) {
-            assertThat(ask(new QueueRequest.Unbind(new TopicFilter(filter))).result())
+            Binding removed = Binding.of(new TopicFilter(filter));
+            rebind(ways -> ways.stream().filter(each -> !each.isSameAs(removed)).toList());
+        }
+
+        void rebind(UnaryOperator<List<Binding>> edit) {
+            List<Binding> ways = definition().ways();
+            assertThat(ask(QueueRequest.Rebind.of(ways, edit.apply(ways))).result())
                     .isEqualTo(Result.DONE);
+        }
+
+        QueueDefinition definition() {
+            return Objects.requireNonNull(ask(new QueueRequest.Inspect()).status())
+                    .definition();
         }
 
         /** Acknowledges the message, and describes the answer. */
@@ -145,7 +161,7 @@ abstract class QueueTestBase {
 
     private TestGateway gateway(InMemoryCluster.Member node) {
         fakes.backlogs = backlogs();
-        return new TestGateway(fakes, fakes.ports(node), ConnectSettings.builder());
+        return new TestGateway(fakes, fakes.ports(node), TestSettings.defaults());
     }
 
     /** Called before the fields of a subclass are set. */

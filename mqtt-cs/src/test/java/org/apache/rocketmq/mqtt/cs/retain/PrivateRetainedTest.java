@@ -8,11 +8,9 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
-import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
-import org.apache.rocketmq.mqtt.cs.ProtocolOptions.AliasOffer;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,9 +23,8 @@ final class PrivateRetainedTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void leavesOutMessagesToOtherClientsOnlyIfTheyArePrivate(boolean isPrivate) {
-        ProtocolOptions options = new ProtocolOptions(AliasOffer.AUTO, false, false, false, 64, isPrivate);
         try (TestGateway gateway =
-                new TestGateway(ConnectSettings.builder().with(settings -> settings.protocol = options))) {
+                new TestGateway(TestSettings.defaults().with(settings -> settings.hasPrivateP2p = isPrivate))) {
             TestClient publisher = gateway.connect("publisher");
             for (int i = 0; i < OTHERS; i++) {
                 publisher.send(frame(0x31, text("a/p2p/" + i), utf8("other")));

@@ -12,10 +12,10 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,9 +31,9 @@ final class RetainedAfterReconnectTest {
             IntStream.range(100, 600).mapToObj(String::valueOf).toList();
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway here = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway here = new TestGateway(fakes, TestSettings.defaults());
     private final TestGateway there =
-            new TestGateway(fakes, fakes.ports(fakes.cluster.join("there")), ConnectSettings.builder());
+            new TestGateway(fakes, fakes.ports(fakes.cluster.join("there")), TestSettings.defaults());
     private final TestClient publisher = here.connect("publisher");
     private final List<String> taken = new ArrayList<>();
     private TestClient client;

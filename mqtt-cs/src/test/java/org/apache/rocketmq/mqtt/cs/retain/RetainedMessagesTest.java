@@ -17,10 +17,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +30,7 @@ final class RetainedMessagesTest {
 
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway =
-            new TestGateway(fakes, ConnectSettings.builder().with(s -> {
+            new TestGateway(fakes, TestSettings.defaults().with(s -> {
                 s.maxInflight = 4;
                 s.retryMin = Duration.ofMillis(100);
                 s.retryMax = Duration.ofMillis(400);

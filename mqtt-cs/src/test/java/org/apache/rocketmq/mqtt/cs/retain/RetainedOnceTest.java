@@ -14,10 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +30,7 @@ final class RetainedOnceTest {
     private static final Duration LIVE_COPY_TIME = Duration.ofSeconds(16);
 
     private final FakePorts fakes = new FakePorts(2, 4_096);
-    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway gateway = new TestGateway(fakes, TestSettings.defaults());
     private final TestClient publisher = gateway.connect("publisher");
     private final TestClient client = gateway.connect("subscriber");
 

@@ -15,11 +15,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +28,7 @@ final class RetainedPrefetchTest {
 
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway =
-            new TestGateway(fakes, ConnectSettings.builder().with(s -> {
+            new TestGateway(fakes, TestSettings.defaults().with(s -> {
                 s.maxInflight = 4;
                 s.retryMin = Duration.ofMillis(100);
                 s.retryMax = Duration.ofMillis(400);
@@ -166,7 +166,7 @@ final class RetainedPrefetchTest {
         retain("a", "older", 0);
         fakes.findAnswers.shut();
         client.send(subscribe(2, "a", 0));
-        gateway.pass(ConnectSettings.builder().build().metadataTimeout().plusMillis(10));
+        gateway.pass(TestSettings.defaults().metadataTimeout.plusMillis(10));
         assertThat(client.received()).containsExactly("PUBLISH q0 a older", "SUBACK 2 [0]");
 
         retain("a", "newer", 0);
@@ -262,7 +262,7 @@ final class RetainedPrefetchTest {
         fakes.finds.shut();
         client.send(subscribe(1, "a", 0));
         assertThat(client.received()).isEmpty();
-        gateway.pass(ConnectSettings.builder().build().metadataTimeout().plusMillis(10));
+        gateway.pass(TestSettings.defaults().metadataTimeout.plusMillis(10));
         assertThat(client.received()).containsExactly("SUBACK 1 [0]");
         fakes.finds.open();
         gateway.run();

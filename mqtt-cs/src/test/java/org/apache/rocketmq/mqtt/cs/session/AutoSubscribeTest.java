@@ -15,10 +15,10 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectHandler;
@@ -37,7 +37,7 @@ final class AutoSubscribeTest {
     private final EventLoopServices loop = new EventLoopServices(
             NodeServices.of(
                     Host.system(),
-                    ConnectSettings.builder().build(),
+                    TestSettings.defaults().build(),
                     fakes.ports(),
                     TestGateway.devices(fakes),
                     AutoSubscriptions.parse(List.of("commands:1"))),

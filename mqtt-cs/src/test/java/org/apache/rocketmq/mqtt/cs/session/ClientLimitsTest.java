@@ -12,10 +12,10 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +24,7 @@ final class ClientLimitsTest {
 
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway =
-            new TestGateway(fakes, ConnectSettings.builder().with(s -> {
+            new TestGateway(fakes, TestSettings.defaults().with(s -> {
                 s.maxSubscriptionsPerClient = 2;
                 s.clientLimits = new ClientLimits(10, 3, 30, 0, 0);
             }));
@@ -93,7 +93,7 @@ final class ClientLimitsTest {
     @Test
     void acceptsGeneratedClientIdsOfAnyLength() {
         try (TestGateway tight = new TestGateway(
-                ConnectSettings.builder().with(s -> s.clientLimits = new ClientLimits(4_096, 256, 23, 0, 0)))) {
+                TestSettings.defaults().with(s -> s.clientLimits = new ClientLimits(4_096, 256, 23, 0, 0)))) {
             tight.connect("");
         }
     }

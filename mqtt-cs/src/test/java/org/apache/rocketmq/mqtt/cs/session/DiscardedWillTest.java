@@ -10,10 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,9 +27,9 @@ final class DiscardedWillTest {
     private static final int WILL = 0x04;
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway here = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway here = new TestGateway(fakes, TestSettings.defaults());
     private final TestGateway there =
-            new TestGateway(fakes, fakes.ports(fakes.cluster.join("there")), ConnectSettings.builder());
+            new TestGateway(fakes, fakes.ports(fakes.cluster.join("there")), TestSettings.defaults());
 
     @AfterEach
     void releasesAllResources() {

@@ -9,12 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
-import org.apache.rocketmq.mqtt.cs.RestartSettings;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,9 +26,10 @@ final class DrainedWillTest {
     private final TestClient device =
             gateway.connect(connect("MQTT", 4, CLEAN_WITH_WILL, 0, text("device"), text("status"), text("will")));
 
-    private static ConnectSettings.Builder settings() {
-        ConnectSettings.Builder settings = ConnectSettings.builder();
-        settings.restarts = new RestartSettings(Duration.ofSeconds(30), Duration.ofSeconds(60), false);
+    private static TestSettings settings() {
+        TestSettings settings = TestSettings.defaults();
+        settings.willDelay = Duration.ofSeconds(30);
+        settings.moveTimeout = Duration.ofSeconds(60);
         return settings;
     }
 

@@ -8,10 +8,10 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,9 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class EndedSessionTest {
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway here = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway here = new TestGateway(fakes, TestSettings.defaults());
     private final TestGateway there =
-            new TestGateway(fakes, fakes.ports(fakes.cluster.join("there")), ConnectSettings.builder());
+            new TestGateway(fakes, fakes.ports(fakes.cluster.join("there")), TestSettings.defaults());
 
     @AfterEach
     void releasesAllResources() {
@@ -51,7 +51,7 @@ final class EndedSessionTest {
         try (TestGateway narrow = new TestGateway(
                 fakes,
                 fakes.ports(fakes.cluster.join("narrow")),
-                ConnectSettings.builder().with(s -> s.maxUnansweredPublishes = 1))) {
+                TestSettings.defaults().with(s -> s.maxUnansweredPublishes = 1))) {
             TestClient device = narrow.open();
             device.send(Bytes5.resume("device", Bytes5.sessionExpiry(60)));
             fakes.appends.shut();

@@ -12,10 +12,10 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ final class FencedWillTest {
     private static final int CLEAN_WITH_WILL = 0x06;
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway gateway = new TestGateway(fakes, TestSettings.defaults());
     private final TestClient device =
             gateway.connect(connect("MQTT", 4, CLEAN_WITH_WILL, 0, text("device"), text("status"), text("will")));
 

@@ -9,11 +9,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
-import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,11 +24,7 @@ final class FirstRequestTest {
     private static final byte[] CONNECT = Bytes.connect("MQTT", 4, 0, 0, Bytes.text("c"));
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway gateway = new TestGateway(
-            fakes,
-            ConnectSettings.builder()
-                    .with(s -> s.protocol = new ProtocolOptions(
-                            ProtocolOptions.AliasOffer.AUTO, false, false, false, 64, false, false, false, 20)));
+    private final TestGateway gateway = new TestGateway(fakes, TestSettings.defaults());
 
     @AfterEach
     void releasesAllResources() {

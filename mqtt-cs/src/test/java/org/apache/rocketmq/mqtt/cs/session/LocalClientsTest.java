@@ -7,16 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.Test;
 
 final class LocalClientsTest {
 
     @Test
     void clientsThatWaitForTheBrokerDoNotHoldUpADrain() {
-        try (TestGateway gateway = new TestGateway(ConnectSettings.builder().with(s -> s.drainPerSecond = 10))) {
+        try (TestGateway gateway = new TestGateway(TestSettings.defaults().with(s -> s.drainPerSecond = 10))) {
             gateway.fakes.appends.shut();
             List<TestClient> idle = new ArrayList<>();
             for (int number = 0; number < 5; number++) {
@@ -36,7 +36,7 @@ final class LocalClientsTest {
     /** Groups own sessions too, and end only with their members. */
     @Test
     void sharedGroupsDoNotHoldUpADrain() {
-        try (TestGateway gateway = new TestGateway(ConnectSettings.builder().with(s -> s.drainPerSecond = 10))) {
+        try (TestGateway gateway = new TestGateway(TestSettings.defaults().with(s -> s.drainPerSecond = 10))) {
             List<TestClient> workers = List.of(gateway.connect("one"), gateway.connect("two"));
             for (int group = 0; group < 20; group++) {
                 for (TestClient worker : workers) {

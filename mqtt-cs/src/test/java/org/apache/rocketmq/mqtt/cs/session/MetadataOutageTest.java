@@ -23,11 +23,11 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.PortControl;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +42,7 @@ final class MetadataOutageTest {
 
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway =
-            new TestGateway(fakes, ConnectSettings.builder().with(s -> s.retryAfter = Duration.ofHours(1)));
+            new TestGateway(fakes, TestSettings.defaults().with(s -> s.retryAfter = Duration.ofHours(1)));
     private final List<PortControl> metadata =
             List.of(fakes.claims, fakes.writes, fakes.releases, fakes.routeAdds, fakes.puts, fakes.finds);
 

@@ -14,13 +14,13 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ChallengeAuthenticator;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,8 +35,8 @@ final class MoveObstaclesTest {
 
     private final FakePorts fakes = new FakePorts();
     private final InMemoryCluster.Member nextNode = fakes.cluster.join("next");
-    private final TestGateway old = new TestGateway(fakes, ConnectSettings.builder());
-    private final TestGateway next = new TestGateway(fakes, fakes.ports(nextNode), ConnectSettings.builder());
+    private final TestGateway old = new TestGateway(fakes, TestSettings.defaults());
+    private final TestGateway next = new TestGateway(fakes, fakes.ports(nextNode), TestSettings.defaults());
 
     @AfterEach
     void releasesAllResources() {
@@ -98,7 +98,7 @@ final class MoveObstaclesTest {
         fakes.isAnnouncing = true;
         device.fire(MoveRequest.REQUIRED);
 
-        old.pass(ConnectSettings.builder().build().closeTimeout().dividedBy(2).plus(CHECK));
+        old.pass(TestSettings.defaults().closeTimeout.dividedBy(2).plus(CHECK));
         old.pass(CHECK);
 
         device.arriveAt(next);

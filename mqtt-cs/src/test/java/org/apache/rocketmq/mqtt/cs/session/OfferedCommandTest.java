@@ -13,11 +13,11 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ final class OfferedCommandTest {
 
     private final FakePorts fakes = new FakePorts();
     private final SpiedPorts spied = new SpiedPorts(fakes.ports());
-    private final TestGateway gateway = new TestGateway(fakes, spied.ports, ConnectSettings.builder());
+    private final TestGateway gateway = new TestGateway(fakes, spied.ports, TestSettings.defaults());
     private final TestClient device = gateway.openAtFront();
     private final CompletableFuture<Offer.Place> place = new CompletableFuture<>();
 

@@ -22,12 +22,12 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.PortControl;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,7 +43,7 @@ final class PacketOrderTest {
     private static final int DUP = 0x08;
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway gateway = new TestGateway(fakes, TestSettings.defaults());
     private final TestClient client = gateway.connect("client");
 
     @AfterEach
@@ -654,7 +654,7 @@ final class PacketOrderTest {
 
     private void passMetadataTimeouts(int count) {
         for (int i = 0; i < count; i++) {
-            gateway.pass(ConnectSettings.builder().build().metadataTimeout());
+            gateway.pass(TestSettings.defaults().metadataTimeout);
         }
     }
 
@@ -703,7 +703,7 @@ final class PacketOrderTest {
     void aPublishIsStoredWhileRetainedMessagesWaitForTheMetadata() {
         fakes.finds.shut();
         client.send(subscribe(1, "a", 0));
-        gateway.pass(ConnectSettings.builder().build().metadataTimeout());
+        gateway.pass(TestSettings.defaults().metadataTimeout);
         assertThat(client.received()).containsExactly("SUBACK 1 [0]");
         client.send(publish("b", "own", 1, 2));
         assertThat(client.received()).containsExactly("PUBACK 2");

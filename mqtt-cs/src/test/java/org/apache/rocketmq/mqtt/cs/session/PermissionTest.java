@@ -19,11 +19,11 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,9 +34,10 @@ final class PermissionTest {
     private final DenyingAuthorizer denials = new DenyingAuthorizer();
     private TestGateway gateway = gateway();
 
+    /** Closes the connection for a denied message, which shows the denial to the client. */
     private TestGateway gateway() {
         fakes.authorizer = denials;
-        return new TestGateway(fakes, ConnectSettings.builder());
+        return new TestGateway(fakes, TestSettings.defaults().with(s -> s.dropsDenied = false));
     }
 
     @AfterEach
@@ -70,6 +71,21 @@ final class PermissionTest {
         assertThat(who.client()).isEqualTo(new ClientId("c"));
         assertThat(who.user()).isEqualTo("somebody");
         assertThat(who.address()).isNotEmpty();
+    }
+
+    @Test
+    void byDefaultAcknowledgesAndDropsAForbiddenPublish_MQTT_3_3_5_2() {
+        gateway.close();
+        gateway = new TestGateway(fakes, TestSettings.defaults());
+        denials.closed.add("shut");
+        TestClient client = gateway.connect("c");
+
+        client.send(publish("shut", "m", 1, 7));
+
+        assertThat(client.received()).containsExactly("PUBACK 7");
+        assertThat(client.isOpen()).isTrue();
+        assertThat(stored()).isEmpty();
+        assertThat(denied("publish")).isOne();
     }
 
     @Test

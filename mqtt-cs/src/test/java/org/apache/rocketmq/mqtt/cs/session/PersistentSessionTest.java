@@ -17,10 +17,10 @@ import java.time.Duration;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +31,7 @@ final class PersistentSessionTest {
     private static final Duration COMMIT = Duration.ofSeconds(2);
 
     private final FakePorts fakes = new FakePorts();
-    private TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+    private TestGateway gateway = new TestGateway(fakes, TestSettings.defaults());
 
     @AfterEach
     void releasesAllResources() {
@@ -64,7 +64,7 @@ final class PersistentSessionTest {
         fakes.writes.forget();
         fakes.releases.forget();
         fakes.metadata.nodeDied();
-        gateway = new TestGateway(fakes, ConnectSettings.builder());
+        gateway = new TestGateway(fakes, TestSettings.defaults());
     }
 
     /** The client may hold the ID, and would take the next message with that ID for a repeat. */
@@ -393,7 +393,7 @@ final class PersistentSessionTest {
     @Test
     void resentMessagesCountInTheWindow() {
         gateway.close();
-        gateway = new TestGateway(fakes, ConnectSettings.builder().with(s -> s.maxInflight = 2));
+        gateway = new TestGateway(fakes, TestSettings.defaults().with(s -> s.maxInflight = 2));
         TestClient client = fresh();
         client.subscribe("a", 1);
         for (int i = 1; i <= 4; i++) {

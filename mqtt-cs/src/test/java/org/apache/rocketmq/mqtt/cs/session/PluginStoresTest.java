@@ -8,12 +8,11 @@ import java.time.Duration;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
-import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +41,7 @@ final class PluginStoresTest {
                         usual.pauses(),
                         usual.events(),
                         usual.tracer()),
-                ConnectSettings.builder());
+                TestSettings.defaults());
     }
 
     private static <T> T only(Class<T> port, T store) {
@@ -86,16 +85,5 @@ final class PluginStoresTest {
 
         assertThat(fakes.store.appended()).as("[MQTT-3.14.4-3]").isEmpty();
         assertThat(fakes.metadata.due()).isEmpty();
-    }
-
-    @Test
-    void aConnectionStaysBecauseItsSessionCannotBeParked() {
-        TestClient client = gateway.openAtFront();
-        client.send(Bytes.connectWithWill("c", "will", "gone"));
-
-        client.fire(MoveRequest.IF_EASY);
-
-        assertThat(client.stays()).isOne();
-        assertThat(client.isOpen()).isTrue();
     }
 }

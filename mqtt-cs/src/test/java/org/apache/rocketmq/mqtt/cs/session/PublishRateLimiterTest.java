@@ -11,10 +11,10 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +23,7 @@ final class PublishRateLimiterTest {
 
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway = new TestGateway(
-            fakes, ConnectSettings.builder().with(s -> s.clientLimits = new ClientLimits(4_096, 256, 256, 10, 1_000)));
+            fakes, TestSettings.defaults().with(s -> s.clientLimits = new ClientLimits(4_096, 256, 256, 10, 1_000)));
 
     @AfterEach
     void releasesAllResources() {
@@ -113,7 +113,7 @@ final class PublishRateLimiterTest {
     @Test
     void doesNotSlowClientsWithoutALimit() {
         FakePorts free = new FakePorts();
-        try (TestGateway open = new TestGateway(free, ConnectSettings.builder())) {
+        try (TestGateway open = new TestGateway(free, TestSettings.defaults())) {
             TestClient client = open.connect("c");
             client.send(messages(5_000));
             assertThat(free.store.appended()).hasSize(5_000);

@@ -14,10 +14,10 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.port.InMemoryQueue;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,9 +27,9 @@ final class Qos2FromMemoryTest {
     private static final byte[] CONNECT = Bytes.connect("MQTT", 4, 0, 0, Bytes.text("device"));
 
     private final FakePorts fakes = new FakePorts(1, 16);
-    private final TestGateway old = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway old = new TestGateway(fakes, TestSettings.defaults());
     private final TestGateway next =
-            new TestGateway(fakes, fakes.ports(fakes.cluster.join("next")), ConnectSettings.builder());
+            new TestGateway(fakes, fakes.ports(fakes.cluster.join("next")), TestSettings.defaults());
     private final TestClient device = old.open();
 
     @AfterEach

@@ -11,11 +11,11 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,9 +34,9 @@ final class ReconnectTest {
     private static final String SECOND_AGAIN = "PUBLISH q1 id=2 dup a second";
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway here = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway here = new TestGateway(fakes, TestSettings.defaults());
     private final TestGateway there =
-            new TestGateway(fakes, fakes.ports(fakes.cluster.join("there")), ConnectSettings.builder());
+            new TestGateway(fakes, fakes.ports(fakes.cluster.join("there")), TestSettings.defaults());
     private TestClient first;
     private TestClient last;
 
@@ -243,7 +243,7 @@ final class ReconnectTest {
 
     @Test
     void copyOfAMessageThatWasAcknowledgedLateStaysSkipped() {
-        Duration interval = ConnectSettings.builder().build().retryAfter();
+        Duration interval = TestSettings.defaults().retryAfter;
         here.store("a", "third", 1);
         first.send(pubAck(3));
         for (int i = 0; i < 3 && fakes.metadata.state(C).positions().size() < 3; i++) {

@@ -11,11 +11,11 @@ import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,9 +29,9 @@ final class ReservedPacketIdTest {
     private static final byte[] CONNECT = Bytes.connect("MQTT", 4, 0, 0, Bytes.text("device"));
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway old = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway old = new TestGateway(fakes, TestSettings.defaults());
     private final TestGateway next =
-            new TestGateway(fakes, fakes.ports(fakes.cluster.join("next")), ConnectSettings.builder());
+            new TestGateway(fakes, fakes.ports(fakes.cluster.join("next")), TestSettings.defaults());
     private TestClient device = old.openAtFront();
 
     @AfterEach

@@ -35,10 +35,10 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -97,7 +97,7 @@ final class SessionEventsTest {
                 started.add(client + " session");
             }
         };
-        return new TestGateway(fakes, ConnectSettings.builder().with(settings -> {
+        return new TestGateway(fakes, TestSettings.defaults().with(settings -> {
             settings.retryAfter = RETRY;
             settings.maxAttempts = 1;
         }));

@@ -24,7 +24,6 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
@@ -32,6 +31,7 @@ import org.apache.rocketmq.mqtt.cs.RulesChanged;
 import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -42,7 +42,7 @@ final class SessionHandlerTest {
 
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway =
-            new TestGateway(fakes, ConnectSettings.builder().with(s -> s.maxUnansweredPublishes = 2));
+            new TestGateway(fakes, TestSettings.defaults().with(s -> s.maxUnansweredPublishes = 2));
 
     @AfterEach
     void releasesAllResources() {
@@ -364,7 +364,7 @@ final class SessionHandlerTest {
         ChangingRules rules = new ChangingRules();
         FakePorts guarded = new FakePorts();
         guarded.authorizer = rules;
-        try (TestGateway strict = new TestGateway(guarded, ConnectSettings.builder())) {
+        try (TestGateway strict = new TestGateway(guarded, TestSettings.defaults())) {
             byte[] connect = connect("MQTT", 4, 0, 0, text("c"));
             TestClient first = strict.connect(connect);
             for (int i = 0; i <= Slices.SIZE; i++) {

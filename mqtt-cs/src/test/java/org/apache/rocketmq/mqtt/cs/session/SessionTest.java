@@ -17,11 +17,11 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +36,7 @@ final class SessionTest {
 
     private final FakePorts fakes = new FakePorts();
     private final SpiedPorts spied = new SpiedPorts(fakes.ports());
-    private final TestGateway gateway = new TestGateway(fakes, spied.ports, ConnectSettings.builder());
+    private final TestGateway gateway = new TestGateway(fakes, spied.ports, TestSettings.defaults());
 
     @AfterEach
     void releasesAllResources() {

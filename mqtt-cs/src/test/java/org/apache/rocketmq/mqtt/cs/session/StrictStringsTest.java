@@ -14,11 +14,10 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
-import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,13 +31,10 @@ final class StrictStringsTest {
     private static final byte[] RESUME = Bytes.connect("MQTT", 4, 0, 0, Bytes.text("c"));
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway lenient = new TestGateway(fakes, ConnectSettings.builder());
-    private final TestGateway strict = new TestGateway(
-            fakes,
-            fakes.ports(fakes.cluster.join("strict")),
-            ConnectSettings.builder()
-                    .with(s -> s.protocol = new ProtocolOptions(
-                            ProtocolOptions.AliasOffer.AUTO, false, false, false, 64, false, true, true, 0)));
+    private final TestGateway lenient =
+            new TestGateway(fakes, TestSettings.defaults().with(s -> s.hasStrictStrings = false));
+    private final TestGateway strict =
+            new TestGateway(fakes, fakes.ports(fakes.cluster.join("strict")), TestSettings.defaults());
 
     @AfterEach
     void releasesAllResources() {

@@ -9,16 +9,16 @@ import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions.Traffic;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients.Subscriber;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class SubscriptionSurveyTest {
 
-    private final TestGateway gateway = new TestGateway(new FakePorts(1, 200), ConnectSettings.builder());
+    private final TestGateway gateway = new TestGateway(new FakePorts(1, 200), TestSettings.defaults());
 
     @AfterEach
     void close() {

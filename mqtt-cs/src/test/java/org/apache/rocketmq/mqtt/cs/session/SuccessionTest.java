@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.port.Sessions.Occupied;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -24,12 +25,13 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits.Ban;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
+import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.session.Succession.Outcome;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -46,7 +48,11 @@ final class SuccessionTest {
             Map.of());
 
     private final Succession succession = NodeServices.of(
-                    Host.system(), ConnectSettings.builder().build(), new FakePorts().ports())
+                    Host.system(),
+                    TestSettings.defaults().build(),
+                    new FakePorts().ports(),
+                    DevicePorts.NONE,
+                    AutoSubscriptions.NONE)
             .succession();
 
     private CompletionStage<Boolean> allows(String ofHolder, String ofNext, @Nullable String node) {
@@ -217,10 +223,10 @@ final class SuccessionTest {
         spied.answer("claim", any -> CompletableFuture.completedStage(occupied));
         Ban thrice = new Ban(3, Duration.ofMinutes(1), Duration.ofMinutes(1));
         ConnectionLimits limits =
-                new ConnectionLimits(0, 10_000, ConnectionLimits.DEFAULT.perAddress(), thrice, thrice);
+                new ConnectionLimits(0, 10_000, TestSettings.CONNECTION_LIMITS.perAddress(), thrice, thrice);
 
         try (TestGateway gateway =
-                new TestGateway(fakes, spied.ports, ConnectSettings.builder().with(s -> s.connectionLimits = limits))) {
+                new TestGateway(fakes, spied.ports, TestSettings.defaults().with(s -> s.connectionLimits = limits))) {
             for (int i = 0; i < 6; i++) {
                 TestClient client = gateway.open();
                 client.send(Bytes.connect("c"));

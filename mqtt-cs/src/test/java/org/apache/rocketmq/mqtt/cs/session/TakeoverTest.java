@@ -26,11 +26,11 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.persist.LastChanges;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -45,7 +45,7 @@ final class TakeoverTest {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway here = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway here = new TestGateway(fakes, TestSettings.defaults());
     private final InMemoryCluster.Member there = fakes.cluster.join("there");
     private final List<Claim> asked = new ArrayList<>();
     private CompletableFuture<Payload> answer = CompletableFuture.completedFuture(Payload.EMPTY);
@@ -439,7 +439,7 @@ final class TakeoverTest {
 
     @Test
     void movesAPersistentSessionToAnotherNode() {
-        TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder());
+        TestGateway second = new TestGateway(fakes, fakes.ports(there), TestSettings.defaults());
         TestClient old = here.open();
         old.send(connect("MQTT", 4, 0, 0, text("c")));
         old.subscribe("a", 1);
@@ -460,7 +460,7 @@ final class TakeoverTest {
 
     @Test
     void keepsTheConnectionWithTheNewestClaimOfTwoNodes() {
-        TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder());
+        TestGateway second = new TestGateway(fakes, fakes.ports(there), TestSettings.defaults());
         fakes.claimAnswers.shut();
         TestClient one = here.open();
         one.send(connect("c"));
@@ -497,7 +497,7 @@ final class TakeoverTest {
 
     @Test
     void takesTheConnectionAndTheProgressFromANodeWithoutALease() {
-        TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder());
+        TestGateway second = new TestGateway(fakes, fakes.ports(there), TestSettings.defaults());
         TestClient old = here.connect(connect("MQTT", 4, 0, 0, text("c")));
         old.subscribe("a", 1);
         fakes.metadata.nodeDied();
@@ -544,7 +544,7 @@ final class TakeoverTest {
     @ValueSource(booleans = {false, true})
     void aSlowSendHoldsUpItsRepetitionButNotTheConnack_MQTT_4_3_3_2(boolean hasFormerFormats) {
         fakes.metadata.hasFormerFormats = hasFormerFormats;
-        TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder());
+        TestGateway second = new TestGateway(fakes, fakes.ports(there), TestSettings.defaults());
         TestClient young = repeatASlowSendAt(second);
 
         fakes.appendAnswers.open();
@@ -559,7 +559,7 @@ final class TakeoverTest {
 
     @Test
     void aRepetitionWaitsForASilentSenderUntilItPassesTheBarrier_MQTT_4_3_3_2() {
-        TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder());
+        TestGateway second = new TestGateway(fakes, fakes.ports(there), TestSettings.defaults());
         TestClient young = repeatASlowSendAt(second);
         fakes.claimBarriers.shut();
         fakes.cluster.cut("here", "there");
@@ -578,7 +578,7 @@ final class TakeoverTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aLowerQosPassesAWaitingRepetitionOnlyWithoutMetadata(boolean hasMetadata) {
-        TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder());
+        TestGateway second = new TestGateway(fakes, fakes.ports(there), TestSettings.defaults());
         TestClient young = repeatASlowSendAt(second);
         young.send(publish("a", "second", 2, 2), publish("a", "third", 1, 3));
         second.pass(PATIENCE.multipliedBy(6));
@@ -598,7 +598,7 @@ final class TakeoverTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void waitsForHeldMessagesUntilTheyAreStoredOrHaveFailed(boolean fails) {
-        try (TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder())) {
+        try (TestGateway second = new TestGateway(fakes, fakes.ports(there), TestSettings.defaults())) {
             TestClient old = here.connect("c");
             fakes.hold = new CompletableFuture<>();
             fakes.appends.shut();
@@ -643,7 +643,7 @@ final class TakeoverTest {
     @Test
     void findsTheUnreadDisconnectOfAThrottledClient_MQTT_3_14_4_3() {
         try (TestGateway narrow = new TestGateway(
-                fakes, fakes.ports(there), ConnectSettings.builder().with(s -> s.maxUnansweredPublishes = 1))) {
+                fakes, fakes.ports(there), TestSettings.defaults().with(s -> s.maxUnansweredPublishes = 1))) {
             TestClient old = narrow.connect(connect("MQTT", 4, 0x04, 0, text("c"), text("status"), text("will")));
             fakes.appends.shut();
             old.send(publish("a", "read", 1, 1), publish("a", "unread", 1, 2), Bytes.disconnect());
@@ -784,7 +784,7 @@ final class TakeoverTest {
 
     @Test
     void aSlowLoginDoesNotTakeOverALaterConnectionAtAnotherNode() {
-        try (TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder())) {
+        try (TestGateway second = new TestGateway(fakes, fakes.ports(there), TestSettings.defaults())) {
             TestClient abandoned = waitsForItsLogin();
             TestClient present = second.open();
             present.send(connect("c"));
@@ -817,7 +817,7 @@ final class TakeoverTest {
 
     @Test
     void aRepetitionDoesNotWaitForASenderThatHasLostItsLease() {
-        try (TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder())) {
+        try (TestGateway second = new TestGateway(fakes, fakes.ports(there), TestSettings.defaults())) {
             repeatASlowSendAt(second);
             fakes.claimBarriers.shut();
 

@@ -23,10 +23,10 @@ import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +52,7 @@ final class TenantRateTest {
                 (proxy, method, args) -> method.getName().equals("share")
                         ? share((List<Quotas.Demand>) args[0])
                         : ((QuotaKind) args[0]).isRate());
-        return new TestGateway(fakes, ConnectSettings.builder());
+        return new TestGateway(fakes, TestSettings.defaults());
     }
 
     private CompletionStage<List<Long>> share(List<Quotas.Demand> asked) {

@@ -12,10 +12,10 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,8 +27,8 @@ final class UnrecordedMessageTest {
 
     private final FakePorts fakes = new FakePorts();
     private final InMemoryCluster.Member nextNode = fakes.cluster.join("next");
-    private final TestGateway old = new TestGateway(fakes, ConnectSettings.builder());
-    private final TestGateway next = new TestGateway(fakes, fakes.ports(nextNode), ConnectSettings.builder());
+    private final TestGateway old = new TestGateway(fakes, TestSettings.defaults());
+    private final TestGateway next = new TestGateway(fakes, fakes.ports(nextNode), TestSettings.defaults());
 
     @BeforeEach
     void leavesWhileTheRecordWaits() {

@@ -14,10 +14,10 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +33,7 @@ final class WillPublisherTest {
 
     private final FakePorts fakes = new FakePorts();
     private final SpiedPorts spied = new SpiedPorts(fakes.ports());
-    private final TestGateway gateway = new TestGateway(fakes, spied.ports, ConnectSettings.builder());
+    private final TestGateway gateway = new TestGateway(fakes, spied.ports, TestSettings.defaults());
     private final TestClient device = gateway.connect(CONNECT);
 
     @AfterEach

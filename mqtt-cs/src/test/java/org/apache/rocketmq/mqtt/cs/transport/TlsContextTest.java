@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings.Clients;
 import org.apache.rocketmq.mqtt.cs.TlsSettings.Library;
@@ -32,14 +33,8 @@ final class TlsContextTest {
         TlsFiles files = authority.server("server").write(folder, "server");
         Clients clients = new Clients(
                 authority.file(), true, authority.revoke("root", Instant.now().minusSeconds(2)));
-        TlsSettings settings = new TlsSettings(
-                files.certificate(),
-                files.key(),
-                clients,
-                TlsSettings.PROTOCOLS,
-                TlsSettings.CIPHERS,
-                Library.AUTO,
-                TlsSettings.DEFAULT_RELOAD);
+        TlsSettings settings =
+                TestSettings.tls(files.certificate(), files.key(), clients, Library.AUTO, TestSettings.TLS_RELOAD);
         TlsContext context = new TlsContext(Host.system(), settings, false, new CountingMeters());
         X509Certificate[] chain = {authority.client("device").certificate()};
 
@@ -68,14 +63,12 @@ final class TlsContextTest {
     void usesBoringSsl(Library library, boolean withClientCertificates, boolean expected, @TempDir Path folder) {
         TestAuthority authority = TestAuthority.in(folder, "root");
         TlsFiles files = authority.server("server").write(folder, "server");
-        TlsSettings settings = new TlsSettings(
+        TlsSettings settings = TestSettings.tls(
                 files.certificate(),
                 files.key(),
                 withClientCertificates ? new Clients(authority.file(), false, null) : null,
-                TlsSettings.PROTOCOLS,
-                TlsSettings.CIPHERS,
                 library,
-                TlsSettings.DEFAULT_RELOAD);
+                TestSettings.TLS_RELOAD);
         TlsContext context = new TlsContext(Host.system(), settings, false, new CountingMeters());
         assertThat(context.library()).isEqualTo(expected ? "BoringSSL" : "JDK");
     }

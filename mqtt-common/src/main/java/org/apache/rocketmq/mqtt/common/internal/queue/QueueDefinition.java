@@ -50,7 +50,7 @@ public record QueueDefinition(
     private static final Codec<BindingPeriod> PERIOD_FORMAT =
             Codec.record(BindingPeriod.class, Binding.FORMAT, POINT, POINT.optional());
 
-    /** As release 9dc8cae3 has it. Periods travel as pseudo filters among the filters. */
+    /**  Periods travel as pseudo filters among the filters. */
     public static final Codec<QueueDefinition> FORMAT = Codec.record(
                     Sent.class, QueueSettings.FORMAT, FILTER.list(), GAP_FORMAT.list())
             .as(Sent::toDefinition, Sent::new);
@@ -219,27 +219,6 @@ public record QueueDefinition(
     /** Whether the queue takes each message of a bound filter. Those of {@link DottedFilters} always need a check. */
     public boolean isPlain() {
         return periods.stream().map(BindingPeriod::binding).allMatch(each -> each.isOfQueue() && each.isExact());
-    }
-
-    public QueueDefinition bound(TopicFilter filter, StartPoint from) {
-        return periods.isEmpty()
-                ? reading(plus(bindings(), filter), periods, from)
-                : following(plus(ways(), Binding.of(filter)), from);
-    }
-
-    private static <T> List<T> plus(List<T> all, T one) {
-        return Stream.concat(all.stream(), Stream.of(one)).distinct().toList();
-    }
-
-    public QueueDefinition unbound(TopicFilter filter, StartPoint from) {
-        return periods.isEmpty()
-                ? reading(
-                        bindings().stream().filter(each -> !each.equals(filter)).toList(), periods, from)
-                : following(
-                        ways().stream()
-                                .filter(each -> !each.isSameAs(Binding.of(filter)))
-                                .toList(),
-                        from);
     }
 
     /** The queue with other {@link #ways} from a point on. */

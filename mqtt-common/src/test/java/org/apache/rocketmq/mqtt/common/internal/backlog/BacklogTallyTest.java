@@ -130,10 +130,11 @@ final class BacklogTallyTest {
     void aNamedQueueLacksTheMessagesOfItsGapsAndThoseBeyondTheirLifetime() {
         TopicFilter filter = new TopicFilter("a/#");
         QueueDefinition definition = new QueueDefinition(
-                        new QueueSettings(true, false, "", 0, NOW - 10), List.of(filter), List.of())
-                .unbound(filter, at(21))
-                .bound(filter, at(41))
-                .unbound(filter, at(91));
+                new QueueSettings(true, false, "", 0, NOW - 10),
+                List.of(filter),
+                List.of(
+                        new QueueDefinition.Gap(filter, at(21), at(41)),
+                        new QueueDefinition.Gap(filter, at(91), null)));
         UnreadQueue queue = new QueueBacklog(definition, NOW).narrow(queue("a/#", 0));
 
         assertThat(count(hundred(), 7, true, queue)).isEqualTo(Count.exactly(60));

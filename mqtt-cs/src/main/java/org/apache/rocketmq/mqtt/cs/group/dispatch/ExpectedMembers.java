@@ -14,7 +14,7 @@ import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
-import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Kept;
+import org.apache.rocketmq.mqtt.cs.deliver.Kept;
 import org.jspecify.annotations.Nullable;
 
 /**

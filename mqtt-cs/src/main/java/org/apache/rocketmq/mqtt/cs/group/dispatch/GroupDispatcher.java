@@ -19,7 +19,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
-import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
+import org.apache.rocketmq.mqtt.cs.deliver.Kept;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.apache.rocketmq.mqtt.cs.share.Distribution;
 import org.jspecify.annotations.Nullable;
@@ -202,7 +202,7 @@ public final class GroupDispatcher {
      * may work on a message already. That message stays there; otherwise both members could be sent it.
      * See {@code GroupDispatcherTest#aMemberThatReturnsDoesNotTakeAMessageFromAnotherMember}.
      */
-    void assign(GroupMember member, SharedGroup.Kept kept) {
+    void assign(GroupMember member, Kept kept) {
         Set<Delivery.Queued> again = Set.copyOf(kept.again());
         MemberState state = stateOf(member);
         for (Delivery.Queued source : kept.messages()) {

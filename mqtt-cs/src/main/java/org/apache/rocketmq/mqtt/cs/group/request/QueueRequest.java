@@ -25,11 +25,6 @@ public sealed interface QueueRequest {
     /** Creates the queue with its first binding. An existing queue stays as it is. */
     record Declare(QueueSettings settings, TopicFilter binding) implements QueueRequest {}
 
-    record Bind(TopicFilter filter) implements QueueRequest {}
-
-    /** The messages that wait stay in the queue. */
-    record Unbind(TopicFilter filter) implements QueueRequest {}
-
     /**
      * Changes the {@linkplain QueueDefinition#ways ways} to the queue, if they are as the member has seen them. When it is
      * done, publishers at all gateways know them.

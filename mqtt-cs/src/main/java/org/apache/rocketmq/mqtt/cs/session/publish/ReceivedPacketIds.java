@@ -134,7 +134,7 @@ final class ReceivedPacketIds {
      * message then has the unreleased id. If we took it for a repetition, it would be acknowledged and dropped.
      * See {@code ReservedPacketIdTest#afterARebootAnotherMessageWithAnOpenPacketIdIsNew}.
      *
-     * <p>Some clients never set DUP, so the content must differ too. Keys of earlier releases, and reserved keys, have
+     * <p>Some clients never set DUP, so the content must differ too. Reserved keys, and keys in old stored sessions, have
      * no checksum to compare. See {@code ReservedPacketIdTest#aMessageWithDupOrTheSameContentIsARepeat_MQTT_4_3_3_2}.
      */
     private static boolean isAnotherMessage(String earlierKey, Publish publish) {

@@ -25,7 +25,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
-import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
+import org.apache.rocketmq.mqtt.cs.deliver.Kept;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.DeliveryMemory;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
@@ -434,8 +434,7 @@ final class GroupDispatcherTest {
         ExpectedMembers expected = new ExpectedMembers(Host.system(), dispatcher, () -> 0);
         Member before = join(dispatcher, "before", 2);
         dispatch(dispatcher, "a", "a", "a");
-        SharedGroup.Kept kept =
-                new SharedGroup.Kept(7, List.of(before.has.get(0).source()), List.of());
+        Kept kept = new Kept(7, List.of(before.has.get(0).source()), List.of());
 
         Member after = new Member("after", 3);
         dispatcher.join(after, true);
@@ -457,7 +456,7 @@ final class GroupDispatcherTest {
         AtomicLong clock = new AtomicLong(10);
         ExpectedMembers expected = new ExpectedMembers(Host.system(), dispatcher, clock::get);
         Member member = join(dispatcher, "member", 2);
-        expected.keeps(member, new SharedGroup.Kept(7, List.of(), List.of()));
+        expected.keeps(member, new Kept(7, List.of(), List.of()));
         dispatch(dispatcher, "a");
 
         clock.addAndGet(Duration.ofMinutes(1).toNanos());
@@ -531,7 +530,7 @@ final class GroupDispatcherTest {
         GroupMessage message = dispatchWith(dispatcher, Qos.AT_LEAST_ONCE);
         Member late = join(dispatcher, "late", 9);
 
-        dispatcher.assign(late, new SharedGroup.Kept(7, List.of(message.source()), List.of(message.source())));
+        dispatcher.assign(late, new Kept(7, List.of(message.source()), List.of(message.source())));
         dispatcher.sendToMembers();
 
         assertThat(late.has).isEmpty();
@@ -645,8 +644,8 @@ final class GroupDispatcherTest {
         GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
         ExpectedMembers expected = new ExpectedMembers(Host.system(), dispatcher, () -> 0);
         dispatch(dispatcher, "a", "a");
-        expected.inherit(new GroupHandover(
-                Map.of(SharedGroup.Kept.NO_MOVE, 0L), DeliveryMemory.AbsenceEnd.NONE, List.of(1, 2), List.of(1)));
+        expected.inherit(
+                new GroupHandover(Map.of(Kept.NO_MOVE, 0L), DeliveryMemory.AbsenceEnd.NONE, List.of(1, 2), List.of(1)));
         Member member = join(dispatcher, "member", 9);
 
         expected.reported(1);

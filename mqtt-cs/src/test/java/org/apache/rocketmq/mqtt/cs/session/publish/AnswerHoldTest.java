@@ -7,10 +7,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.InMemoryQueue;
 import org.apache.rocketmq.mqtt.cs.Bytes;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +22,7 @@ final class AnswerHoldTest {
     private static final byte[] CONNECT = Bytes.connect("MQTT", 4, 0, 0, Bytes.text("device"));
 
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway gateway = new TestGateway(fakes, TestSettings.defaults());
     private final AtomicInteger hurried = new AtomicInteger();
     private TestClient device = gateway.connect(CONNECT);
 

@@ -17,11 +17,11 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.PortControl;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +31,7 @@ final class PublishFlowTest {
 
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway =
-            new TestGateway(fakes, ConnectSettings.builder().with(s -> {
+            new TestGateway(fakes, TestSettings.defaults().with(s -> {
                 s.maxUnansweredPublishes = 4;
                 s.maxUnansweredBytes = 10_000;
             }));
@@ -234,7 +234,7 @@ final class PublishFlowTest {
     void stopsReadingFromAllPublishersAtTheLimitOfTheLoop() {
         FakePorts few = new FakePorts();
         try (TestGateway tight =
-                new TestGateway(few, ConnectSettings.builder().with(s -> s.maxUnansweredBytesOfNode = 1_000))) {
+                new TestGateway(few, TestSettings.defaults().with(s -> s.maxUnansweredBytesOfNode = 1_000))) {
             TestClient first = tight.connect("first");
             TestClient second = tight.connect("second");
             few.appends.shut();

@@ -21,10 +21,10 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +34,7 @@ final class SubscribeFlowTest {
 
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway =
-            new TestGateway(fakes, ConnectSettings.builder().with(s -> s.maxSubscriptionsPerClient = 3));
+            new TestGateway(fakes, TestSettings.defaults().with(s -> s.maxSubscriptionsPerClient = 3));
     private final TestClient client = gateway.connect("subscriber");
 
     @AfterEach
@@ -156,7 +156,7 @@ final class SubscribeFlowTest {
     @Test
     void answersALargeSubscribeThatRepeatsItsFilters() {
         try (TestGateway large =
-                new TestGateway(ConnectSettings.builder().with(s -> s.maxSubscriptionsPerClient = 20_000))) {
+                new TestGateway(TestSettings.defaults().with(s -> s.maxSubscriptionsPerClient = 20_000))) {
             TestClient other = large.connect("other");
             byte[][] requests = new byte[120_000][];
             Arrays.setAll(requests, i -> joined(text("a" + i % 20_000), bytes(0)));
