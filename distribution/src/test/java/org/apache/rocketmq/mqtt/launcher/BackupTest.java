@@ -159,6 +159,18 @@ final class BackupTest {
     }
 
     @Test
+    void worksWithACompatibleWithThatAGatewayRefuses() throws IOException {
+        write(home, "conf/service.conf", "compatibleWith=5");
+        write(home, "data/meta/raft/log", "log");
+        assertThat(run(new BackupMain(), home)).isZero();
+
+        assertThat(run(new RestoreMain(), other)).isZero();
+
+        assertThat(other.resolve("conf/service.conf")).hasContent("compatibleWith=5");
+        assertThat(other.resolve("data/meta/raft/log")).hasContent("log");
+    }
+
+    @Test
     void anotherMemberKeepsItsConfiguration() throws IOException {
         write(home, "conf/meta.conf", "selfAddress=127.0.0.1:1");
         write(home, "data/meta/raft/log", "log");

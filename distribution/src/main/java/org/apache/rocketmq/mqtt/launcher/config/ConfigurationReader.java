@@ -56,6 +56,7 @@ public final class ConfigurationReader {
             ListenerKeys.PROXY_FROM);
 
     private final Path home;
+    private final Set<Key<?>> skipped;
     private final List<String> faults = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<String> doubts = new ArrayList<>();
@@ -65,8 +66,9 @@ public final class ConfigurationReader {
 
     private boolean hasPredecessorKeys;
 
-    private ConfigurationReader(Path home) {
+    private ConfigurationReader(Path home, Set<Key<?>> skipped) {
         this.home = home;
+        this.skipped = skipped;
     }
 
     /** For a caller that uses no paths of the configuration. */
@@ -81,11 +83,16 @@ public final class ConfigurationReader {
      * @throws ConfigurationException with all faults
      */
     static Configuration read(Path directory, Path home, Map<String, String> environment) {
+        return readWithout(Set.of(), directory, home, environment);
+    }
+
+    /** Like {@link #read(Path, Path, Map)}, but the skipped keys keep their defaults, whatever values they are given. */
+    static Configuration readWithout(Set<Key<?>> skipped, Path directory, Path home, Map<String, String> environment) {
         if (ConfigurationFolder.isUnusable(directory)) {
             throw new ConfigurationException(directory + ": cannot be read (expected: a folder that the user "
                     + System.getProperty("user.name") + " can open)");
         }
-        ConfigurationReader reader = new ConfigurationReader(home);
+        ConfigurationReader reader = new ConfigurationReader(home, skipped);
         for (ConfigFile file : ConfigFile.values()) {
             reader.readFile(file, directory.resolve(file.fileName()));
         }
@@ -181,6 +188,9 @@ public final class ConfigurationReader {
 
     /** @param typed the value before its escapes are replaced */
     private void accept(Key<?> key, Origin origin, String where, String value, String typed) {
+        if (skipped.contains(key)) {
+            return;
+        }
         boolean isAsTyped = key.syntax().parse(value).isPresent() && !isDecoratedPath(key, origin, value, typed);
         String meant = isAsTyped ? value : Spelling.plain(value);
         hasPredecessorKeys |= PredecessorKeys.ALL.contains(key) && key.file() != ConfigFile.META && !meant.isEmpty();
