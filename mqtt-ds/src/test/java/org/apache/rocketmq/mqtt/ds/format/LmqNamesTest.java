@@ -195,7 +195,7 @@ final class LmqNamesTest {
                 .containsExactly("%LMQ%~s%w1234-700a8", "%LMQ%~s%w1234-da8", "%LMQ%~s%w1234-c8a4");
     }
 
-    /** With the shipped budget. */
+    /** With the default budget. */
     @Test
     void aMillionDevicesReadFewMessagesOfOthers() {
         Map<String, Integer> sizes = new HashMap<>();
