@@ -4,8 +4,10 @@ package org.apache.rocketmq.mqtt.launcher.check;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
 import org.apache.rocketmq.mqtt.ds.check.ClusterCheck;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
@@ -16,7 +18,7 @@ import org.apache.rocketmq.mqtt.launcher.process.NodeSearch;
 
 /**
  * The command {@code mqtt.sh check}, which checks whether the configured RocketMQ cluster is ready for a gateway, and
- * prints the necessary changes. It does not change settings, and needs no metadata. Exit codes: 0 ready, 1 changes are
+ * prints the necessary changes. For an installation of an earlier release, it also prints the steps of the upgrade. It changes nothing. Exit codes: 0 ready, 1 changes are
  * necessary, 2 wrong configuration, 4 no name server reachable.
  */
 public final class CheckMain {
@@ -54,6 +56,7 @@ public final class CheckMain {
         if (!checkRules(settings, out)) {
             return CONFIGURATION;
         }
+        printUpgradeSteps(settings, isIn(home, configuration), out);
         if (settings.ownStore().isPresent()) {
             return checkStore(settings, out);
         }
@@ -63,6 +66,31 @@ public final class CheckMain {
             case TO_BE_CHANGED -> TO_BE_CHANGED;
             case UNREACHABLE -> UNREACHABLE;
         };
+    }
+
+    private static boolean isIn(Path home, Path configuration) {
+        return configuration
+                .toAbsolutePath()
+                .normalize()
+                .startsWith(home.toAbsolutePath().normalize());
+    }
+
+    private static void printUpgradeSteps(Settings settings, boolean hasOwnFiles, PrintStream out) {
+        try {
+            StoredSite.read(settings.metadata(), Host.system()).ifPresent(site -> {
+                List<String> steps = new UpgradeSteps(settings, site, hasOwnFiles).steps();
+                out.println("upgrade from format " + site.format() + ": "
+                        + (steps.isEmpty() ? "no step of CHANGELOG.md concerns" : "these steps of CHANGELOG.md concern")
+                        + " the settings and the metadata of this site");
+                steps.forEach(step -> out.println("  - " + step));
+                out.println();
+            });
+        } catch (IOException | GatewayException e) {
+            out.println("upgrade: the steps for this site are not known, because its metadata cannot be read: "
+                    + e.getMessage() + " (expected: running members; otherwise read CHANGELOG.md)");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Does not start the store, since a running gateway may be using its files. */

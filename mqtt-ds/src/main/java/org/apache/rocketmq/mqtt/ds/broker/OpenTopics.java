@@ -37,7 +37,7 @@ public final class OpenTopics {
     private static final String OWN = "topic-own/";
 
     /** 1 if {@link Others#CLOSED_IF_NEW} found a new installation, otherwise 0. */
-    private static final String WAS_NEW = "topic-others-closed";
+    public static final String WAS_NEW = "topic-others-closed";
 
     /** Some devices publish once a day. */
     private static final Duration USE_COUNTS_FOR = Duration.ofHours(25);

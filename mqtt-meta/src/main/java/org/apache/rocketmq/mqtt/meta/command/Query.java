@@ -69,6 +69,9 @@ public sealed interface Query {
 
         public static final long NO_CLUSTER_STATE = Long.MAX_VALUE;
 
+        /** The smallest question for the nodes and the features, of a caller that has not joined. */
+        public static final RouteChanges CLUSTER_STATE = new RouteChanges("", -1, -1, 1, null, -1, true);
+
         /** As gateways without features ask. */
         public RouteChanges(
                 String node,

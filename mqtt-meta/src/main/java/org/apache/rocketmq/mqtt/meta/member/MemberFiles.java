@@ -119,6 +119,11 @@ public final class MemberFiles implements AutoCloseable {
         var _ = PartitionFile.load(directory);
     }
 
+    /** The {@link DataFormat} of a folder that has metadata. */
+    public static int formatIn(Path directory) throws IOException {
+        return PartitionFile.formatIn(directory);
+    }
+
     /** Whether a folder has metadata, or belongs to a member that receives it. */
     public static boolean hasMetadata(Path directory) {
         return Stream.of(PartitionFile.FILE, JoinFile.FILE, "state")

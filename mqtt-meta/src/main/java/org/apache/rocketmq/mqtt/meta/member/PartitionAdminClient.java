@@ -207,7 +207,7 @@ public final class PartitionAdminClient {
         return connections.useOnce(leader, time, connection -> connection.sendRequest(request));
     }
 
-    /** Asks a member for its latest checksums, by log index. A member of an earlier release has none. */
+    /** Asks a member for its latest checksums, by log index. */
     NavigableMap<Long, Long> checksums(String address, RaftGroupId partition) throws IOException {
         return StateChecksums.of(query(address, partition, StateChecksums.QUERY));
     }

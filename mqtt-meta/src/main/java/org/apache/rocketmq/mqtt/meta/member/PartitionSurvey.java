@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.member;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -11,6 +12,8 @@ import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.member.PartitionAdminClient.PartitionInfo;
 import org.jspecify.annotations.Nullable;
 
@@ -77,5 +80,14 @@ public final class PartitionSurvey {
                         .filter(address -> !answers.containsKey(address))
                         .toList(),
                 PartitionAdminClient.present(answers));
+    }
+
+    /** Asks the leader that a result names, without joining. @throws IOException if there is no answer */
+    public Answer askLeader(Result result, Query query) throws IOException {
+        PartitionInfo partition = result.partitions().values().stream()
+                .filter(each -> !each.leader().isEmpty())
+                .findFirst()
+                .orElseThrow(() -> new IOException("the members " + String.join(",", addresses) + " have no leader"));
+        return partitionAdmin.query(partition.leader(), partition.id(), query);
     }
 }

@@ -8,7 +8,7 @@ import org.apache.rocketmq.mqtt.meta.command.Query;
 
 /**
  * The regular request by which a gateway or a member tests its connection to a member. It travels as a query for
- * bookmarks. No bookmark has its prefix, so a member of an earlier release answers that it has none.
+ * bookmarks. No bookmark has its prefix.
  *
  * @param sender the address of a member, which gets a {@link MemberReport} as the answer, or the name of a gateway
  * @param unreached the members from which a gateway gets no answers

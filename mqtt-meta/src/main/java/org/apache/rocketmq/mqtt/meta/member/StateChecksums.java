@@ -32,10 +32,10 @@ final class StateChecksums implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateChecksums.class);
 
-    /** An entry without commands, which earlier releases apply with the same effect. */
+    /** An entry without commands. */
     static final Entry REQUEST = new Entry(0, "checksum", 0, List.of());
 
-    /** Asks for the latest checksums. No bookmark has this prefix, so earlier releases answer that they have none. */
+    /** Asks for the latest checksums. No bookmark has this prefix. */
     static final Query QUERY = new Query.LoadBookmarks("\0checksums");
 
     private static final int KEPT = 8;

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the forwards in the metadata: each is the name of a bookmark, whose number is its version. Any thread. */
 public record StoredForwards(Bookmarks bookmarks) {
-    private static final String PREFIX = "forward/";
+    /** Of the bookmarks. */
+    public static final String PREFIX = "forward/";
 
     /** Lets one change at a time replace what it has read. */
     private static final String VERSION = "forwards/version";
@@ -116,23 +117,25 @@ public record StoredForwards(Bookmarks bookmarks) {
 
     /** Those of all tenants, by name. */
     public CompletionStage<List<Forward>> load() {
-        return loadIf(row -> true);
+        return bookmarks.load(PREFIX).thenApply(stored -> decode(stored, row -> true));
     }
 
-    /** The forwards that are still stored with the mode {@code legacy}, each with the mode that it is read as. */
-    public CompletionStage<List<Forward>> loadLegacy() {
-        return loadIf(row -> row.mode == StoredMode.LEGACY);
+    /**
+     * The forwards that are still stored with the mode {@code legacy}, each with the mode that it is read as.
+     *
+     * @param stored the bookmarks with the {@link #PREFIX}
+     */
+    public static List<Forward> legacyIn(Map<String, Long> stored) {
+        return decode(stored, row -> row.mode == StoredMode.LEGACY && row.bridge == null);
     }
 
-    private CompletionStage<List<Forward>> loadIf(Predicate<Row> isWanted) {
-        return bookmarks
-                .load(PREFIX)
-                .thenApply(stored -> stored.keySet().stream()
-                        .map(name -> FORMAT.decode(Base64.getDecoder().decode(name.substring(name.indexOf(' ') + 1))))
-                        .filter(isWanted)
-                        .map(Row::forward)
-                        .sorted(Comparator.comparing(Forward::name))
-                        .toList());
+    private static List<Forward> decode(Map<String, Long> stored, Predicate<Row> isWanted) {
+        return stored.keySet().stream()
+                .map(name -> FORMAT.decode(Base64.getDecoder().decode(name.substring(name.indexOf(' ') + 1))))
+                .filter(isWanted)
+                .map(Row::forward)
+                .sorted(Comparator.comparing(Forward::name))
+                .toList();
     }
 
     /**

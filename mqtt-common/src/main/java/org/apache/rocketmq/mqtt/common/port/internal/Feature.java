@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port.internal;
 
-import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,7 +50,7 @@ public enum Feature {
     /** All that release 2.2.0 lacks. */
     FORMAT_7(7);
 
-    /** Why something is refused that needs a feature. */
+    /** Why something is refused that needs {@link #FORMAT_7}. */
     public static final String NOT_YET =
             "not available during an upgrade (expected: all gateways have this release, and compatibleWith=none)";
 
@@ -67,18 +66,5 @@ public enum Feature {
                 .filter(feature -> feature.format <= format)
                 .map(Feature::name)
                 .collect(Collectors.toUnmodifiableSet());
-    }
-
-    /** The features that a gateway may use with a value of the key {@code compatibleWith}. */
-    public static Set<Feature> compatibleWith(String release) {
-        return switch (release) {
-            case "none" -> EnumSet.allOf(Feature.class);
-            case "6" -> EnumSet.range(REFERENCES, FORMAT_6);
-            case "5", "2.1.0" -> EnumSet.range(REFERENCES, FORMAT_5);
-            case "4", "2.0.0" -> EnumSet.range(REFERENCES, FLEETS);
-            case "3", "9dc8cae3" -> EnumSet.range(REFERENCES, PLANNED_RESTARTS);
-            case "2", "d44a9946" -> EnumSet.noneOf(Feature.class);
-            default -> throw new IllegalArgumentException("release: " + release + " (expected: none, 2, 3, 4 or 5)");
-        };
     }
 }

@@ -41,11 +41,13 @@ final class StoredForwardsTest {
         Forward expected = forward(batchSize, mode, maxRequests);
 
         assertThat(result(stored.load())).containsExactly(expected);
-        assertThat(result(stored.loadLegacy())).containsExactly(expected);
+        assertThat(StoredForwards.legacyIn(result(metadata.load(StoredForwards.PREFIX))))
+                .containsExactly(expected);
 
         result(stored.put(version -> expected));
         assertThat(result(stored.load())).containsExactly(expected);
-        assertThat(result(stored.loadLegacy())).isEmpty();
+        assertThat(StoredForwards.legacyIn(result(metadata.load(StoredForwards.PREFIX))))
+                .isEmpty();
     }
 
     /** The number 0 belongs to the mode legacy. */

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.ClusterState;
@@ -114,7 +113,7 @@ public record UpgradeGuard(Transport transport, String node, long leaseMillis, D
     }
 
     private ClusterState cluster() throws InterruptedException {
-        Answer delta = ask(new Query.RouteChanges(node, RouteCopy.NO_RUN, -1, 1, null, -1, true));
+        Answer delta = ask(Query.RouteChanges.CLUSTER_STATE);
         return Objects.requireNonNull(((Answer.RouteDelta) delta).clusterState());
     }
 

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.check;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.state.Forward;
+import org.apache.rocketmq.mqtt.common.internal.state.StoredForwards;
+import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.ds.broker.OpenTopics;
+import org.apache.rocketmq.mqtt.launcher.config.Settings.MetadataChoice;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.ClusterState;
+import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.member.MemberCopy;
+import org.apache.rocketmq.mqtt.meta.member.MemberFeatures;
+import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
+import org.apache.rocketmq.mqtt.meta.member.MetaMember;
+import org.apache.rocketmq.mqtt.meta.member.PartitionSurvey;
+import org.apache.rocketmq.mqtt.meta.state.DataFormat;
+import org.springframework.util.FileSystemUtils;
+
+/**
+ * What the metadata of an installation tells about its upgrade.
+ *
+ * @param format the {@link DataFormat} that all its gateways use
+ * @param rules the stored rules outside tenants
+ * @param areRulesNew whether {@code aclDefault=denyIfNew} denies here
+ * @param wasNewForTopics whether {@code otherTopics=closedIfNew} has found a new installation
+ */
+record StoredSite(
+        int format, List<Forward> legacyForwards, String rules, boolean areRulesNew, boolean wasNewForTopics) {
+
+    private interface Metadata {
+        Answer ask(Query query) throws IOException;
+    }
+
+    /**
+     * Changes nothing, and does not join. Empty for a new installation, and for one whose upgrade is finished.
+     *
+     * @throws IOException if a gateway has run on this host, and its metadata cannot be read
+     */
+    static Optional<StoredSite> read(MetadataChoice choice, Host host) throws IOException, InterruptedException {
+        if (choice.isInside() && !mayNeedUpgrade(choice.own().directory())) {
+            return Optional.empty();
+        }
+        Path scratch = Files.createTempDirectory("rocketmq-mqtt-check");
+        try {
+            if (!choice.isInside()) {
+                return ofMembers(choice, scratch, host);
+            }
+            try (MetaMember member = MemberCopy.start(choice.own(), scratch.resolve("meta"), host)) {
+                return of(member::ask);
+            }
+        } finally {
+            FileSystemUtils.deleteRecursively(scratch);
+        }
+    }
+
+    private static boolean mayNeedUpgrade(Path folder) throws IOException {
+        return MemberFiles.hasMetadata(folder) && MemberFiles.formatIn(folder) < DataFormat.NEWEST;
+    }
+
+    private static Optional<StoredSite> ofMembers(MetadataChoice choice, Path scratch, Host host) throws IOException {
+        TlsFiles tls = choice.nodes().isPresent()
+                ? choice.nodes().get().tls(scratch, choice.tls())
+                : choice.tls().orElse(null);
+        PartitionSurvey survey = new PartitionSurvey(choice.members(), tls, host);
+        PartitionSurvey.Result members = survey.run();
+        if (members.hasLeader()) {
+            return of(query -> survey.askLeader(members, query));
+        }
+        if (choice.nodes().isPresent()
+                        && MemberFiles.hasMetadata(choice.nodes().get().directory())
+                ? mayNeedUpgrade(choice.nodes().get().directory())
+                : Files.exists(choice.nodeDirectory())) {
+            throw new IOException("the members " + String.join(",", choice.members()) + " have no leader");
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<StoredSite> of(Metadata metadata) throws IOException {
+        // An old member cannot read the questions of later formats.
+        int format = MemberFeatures.formatIn(metadata.ask(MemberFeatures.QUERY));
+        if (format >= DataFormat.WITH_FEATURES) {
+            ClusterState cluster = Objects.requireNonNull(
+                    ((Answer.RouteDelta) metadata.ask(Query.RouteChanges.CLUSTER_STATE)).clusterState());
+            format = DataFormat.neededFor(cluster.features());
+            if (format == DataFormat.NEWEST || cluster.revision() == 0) { // 0: no gateway has ever joined
+                return Optional.empty();
+            }
+        }
+        List<AccessStore.Row> rules = format < DataFormat.WITH_FLEETS
+                ? List.of()
+                : ((Answer.AccessPage) metadata.ask(new Query.FindAccess(
+                                AccessStore.RULES, List.of(AccessStore.RULES, AccessStore.NEW_RULES))))
+                        .rows();
+        return Optional.of(new StoredSite(
+                format,
+                StoredForwards.legacyIn(bookmarks(metadata, StoredForwards.PREFIX)),
+                valueOf(rules, AccessStore.RULES).orElse(""),
+                valueOf(rules, AccessStore.NEW_RULES).isPresent(),
+                bookmarks(metadata, OpenTopics.WAS_NEW).containsValue(1L)));
+    }
+
+    private static Optional<String> valueOf(List<AccessStore.Row> rows, String name) {
+        return rows.stream()
+                .filter(row -> row.name().equals(name))
+                .map(AccessStore.Row::value)
+                .findFirst();
+    }
+
+    private static Map<String, Long> bookmarks(Metadata metadata, String prefix) throws IOException {
+        return ((Answer.BookmarkValues) metadata.ask(new Query.LoadBookmarks(prefix))).values();
+    }
+}
