@@ -142,10 +142,22 @@ final class TlsListenerTest extends TlsTestBase {
         }
     }
 
-    @Test
-    void closesAnUnfinishedHandshake() throws Exception {
+    /** Without a time-out of its own, the handshake has that of the CONNECT. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 200})
+    void closesAnUnfinishedHandshake(int handshakeMillis) throws Exception {
+        TlsSettings tls = new TlsSettings(
+                terms.certificate(),
+                terms.key(),
+                null,
+                terms.protocols(),
+                terms.ciphers(),
+                library,
+                terms.reload(),
+                terms.listsAuthorities(),
+                Duration.ofMillis(handshakeMillis));
         TestSettings hasty = TestSettings.defaults().with(s -> s.connectTimeout = Duration.ofMillis(200));
-        try (ServerUnderTest server = new ServerUnderTest(hasty, listener(terms))) {
+        try (ServerUnderTest server = new ServerUnderTest(hasty, listener(tls))) {
             RawClient silent = server.with(new RawClient(server.address("tls")));
             RawClient slow = server.with(new RawClient(server.address("tls")));
             slow.send(bytes(0x16, 3, 1, 1, 0, 1));
