@@ -13,8 +13,6 @@ COPY lib/ /opt/rocketmq-mqtt/lib/
 COPY lib-example/ /opt/rocketmq-mqtt/lib-example/
 COPY licenses/ /opt/rocketmq-mqtt/licenses/
 COPY LICENSE NOTICE THIRD-PARTY.txt sbom.json /opt/rocketmq-mqtt/
-# An upgrade must not put a fleet into buckets. To choose this value, set MQTT_MAX_ROCKS_DB_LIGHT_QUEUES.
-RUN sed -i -e 's/^maxRocksDbLightQueues=/#&/' /opt/rocketmq-mqtt/conf/service.conf
 RUN install -d -o 10001 -g 10001 /home/mqtt /home/mqtt/data /home/mqtt/logs /home/mqtt/run
 
 USER 10001:10001

@@ -46,7 +46,6 @@ x-node-environment: &node-environment
   MQTT_AUTH: hmac
   MQTT_USERNAME: ${DEVICE_USERNAME:?user name of the devices}
   MQTT_SECRET_KEY: ${DEVICE_SECRET_KEY:?key of the passwords of the devices}
-  MQTT_MAX_ROCKS_DB_LIGHT_QUEUES: "1000000"
   # Only the load balancer: the gateway trusts the client addresses that it reports.
   MQTT_PROXY_FROM: 172.30.83.10/32
   # The load balancer checks /readyz, which needs no token. Other hosts cannot reach this port.

@@ -12,6 +12,3 @@ gateway:
   resources:
     requests: {cpu: "2", memory: 2Gi}
     limits: {memory: 2Gi}
-# An upgrade must not put a fleet into buckets. Remove this for a new installation.
-config:
-  maxRocksDbLightQueues: null

@@ -102,6 +102,7 @@ tests:
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="light_queue_quota"}', values: '1x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="few_light_queues"}', values: '1x30'}
       - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="boundary_ahead"}', values: '1x30'}
+      - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="no_name_budget"}', values: '1x30'}
       # This gateway does not reach a broker that works, so it must not count for the alerts of brokers.
       - {series: 'mqtt_stepped_back{job="mqtt-gateway",instance="sick"}', values: '1x30'}
       - {series: 'mqtt_brokers_storing{job="mqtt-gateway",instance="sick"}', values: '0x30'}
@@ -164,6 +165,7 @@ tests:
           - {labels: '{alertname="MqttLightQueueQuota"}', value: 1}
           - {labels: '{alertname="MqttFewLightQueues"}', value: 1}
           - {labels: '{alertname="MqttBoundaryAhead"}', value: 1}
+          - {labels: '{alertname="MqttNoNameBudget"}', value: 1}
           - {labels: '{alertname="MqttGatewaySteppedBack"}', value: 1}
           - {labels: '{alertname="MqttGatewayCutOff"}', value: 1}
           - {labels: '{alertname="MqttBrokerRefusesReads"}', value: 1}

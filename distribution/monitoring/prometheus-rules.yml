@@ -315,13 +315,22 @@ groups:
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. RocketMQ consumers of a light queue will get no further messages of gateways. To avoid that, raise maxRocksDbLightQueues.'
           help: docs/operation/operation.md#alerts
 
+      - alert: MqttNoNameBudget
+        expr: mqtt_broker_problems{cause="no_name_budget"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: RocketMQ brokers have many light queues, and no limit for their names in the heap
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Set maxRocksDbLightQueues.'
+          help: docs/operation/operation.md#alerts
+
       - alert: MqttBrokerLogNearsLimit
         expr: mqtt_broker_problems{cause="log_nears_limit"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: The commit logs of RocketMQ brokers near the limit from which on nothing is stored there
-          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Upgrade all gateways, and remove compatibleWith. Only if the problem remains, replace them with brokers of other names.'
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Replace them with brokers of other names.'
           help: docs/operation/operation.md#alerts
 
       - alert: MqttBrokerLogTooLong
@@ -330,7 +339,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Nothing is stored at RocketMQ brokers, because their commit logs are too long
-          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Upgrade all gateways, and remove compatibleWith. Only if the problem remains, replace them with brokers of other names.'
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Replace them with brokers of other names.'
           help: docs/operation/operation.md#alerts
 
       - alert: MqttStoreRetries

@@ -24,7 +24,6 @@ config:
   closeTimeoutMs: 30000
   # Pods have no file of users: "mqttctl users add" stores them in the metadata.
   usersFile: none
-  maxRocksDbLightQueues: 1000000
 
 # Keys with a secret, such as rocketmqSecretKey, and username. The chart generates clusterSecret, frontSecret, adminToken
 # and secretKey once, unless you set them here.

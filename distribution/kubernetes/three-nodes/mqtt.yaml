@@ -188,7 +188,6 @@ spec:
             - {name: MQTT_CLUSTER_NODES, value: "mqtt-node-0.mqtt-node:8081,mqtt-node-1.mqtt-node:8081,mqtt-node-2.mqtt-node:8081"}
             - {name: MQTT_EXPORTER_ADDRESS, value: "0.0.0.0"}
             - {name: MQTT_JAVA_OPTS, value: "-Xms1g -Xmx1g -XX:MaxDirectMemorySize=512m"}
-            - {name: MQTT_MAX_ROCKS_DB_LIGHT_QUEUES, value: "1000000"}
             - {name: MQTT_META_TIMEOUT_MS, value: "60000"}
             - {name: MQTT_NAME_SERVER_TIMEOUT_MS, value: "60000"}
             - {name: MQTT_NETTY_WORKER_THREAD_NUM, value: "2"}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -38,7 +39,6 @@ import org.apache.rocketmq.mqtt.ds.send.SendSettings;
  * @param maxFileLightQueues budget of a broker that keeps each light queue in a file
  * @param hasPrivateP2p whether a message that addresses one client is kept from subscribers
  * @param maxNumberedTopics limit of the created topics in one series of names with digits
- * @param maxRocksDbLightQueues budget of a broker that keeps the name of each light queue in its heap; 0 for no limit
  */
 public record StoreSettings(
         List<String> nameServers,
@@ -66,7 +66,7 @@ public record StoreSettings(
         int maxNumberedTopics,
         TopicAccess topicAccess,
         ClientIdUse clientIdUse,
-        int maxRocksDbLightQueues) {
+        NameBudget nameBudget) {
 
     /** Bytes of a message that brokers can take. */
     public static final int LARGEST_MESSAGE = SendSettings.LARGEST_MESSAGE;
@@ -81,7 +81,6 @@ public record StoreSettings(
         atLeast("topicQueues", topicQueues, 1);
         atLeast("maxNumberedTopics", maxNumberedTopics, 0);
         atLeast("maxFileLightQueues", maxFileLightQueues, 1);
-        atLeast("maxRocksDbLightQueues", maxRocksDbLightQueues, 0);
         atLeast("sendTimeout in ms", sendTimeout.toMillis(), 1);
         atLeast("storeTimeout in ms", storeTimeout.toMillis(), 0);
         atLeast("pullHold in ms", pullHold.toMillis(), 1);

@@ -275,7 +275,7 @@ final class EventPublisherTest {
     private EventPublisher sender(Gateway gateway, Receiver receiver, Duties duties) {
         return publisher(
                 gateway,
-                new EventPublisher.Settings(topic, false, Optional.of(new WebhookSettings(receiver.url(), "", false))),
+                new EventPublisher.Settings(topic, false, Optional.of(new WebhookSettings(receiver.url(), "", false, ""))),
                 name -> 0,
                 duties);
     }
@@ -306,7 +306,7 @@ final class EventPublisherTest {
             Gateway gateway = gateways.start("in-a-namespace");
             SingleNode duties = new SingleNode(gateway.name);
             duties.ready();
-            Optional<WebhookSettings> webhook = Optional.of(new WebhookSettings(receiver.url(), "", false));
+            Optional<WebhookSettings> webhook = Optional.of(new WebhookSettings(receiver.url(), "", false, ""));
             try (EventPublisher publisher = publisher(
                     gateway, new EventPublisher.Settings(namespace + "%events", false, webhook), name -> 0, duties)) {
                 publisher.add(Events.connected(client, 1));

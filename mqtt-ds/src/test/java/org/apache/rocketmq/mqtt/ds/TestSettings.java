@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -138,7 +139,6 @@ public final class TestSettings {
                 false,
                 MAX_NUMBERED_TOPICS,
                 topicAccess,
-                clientIdUse,
-                0);
+                clientIdUse, NameBudget.NONE);
     }
 }

@@ -61,7 +61,7 @@ public final class CheckMain {
             return checkStore(settings, out);
         }
         return switch (ClusterCheck.run(
-                Host.system(), Network.system(), settings.store(), settings.nameServerSetting(), Map.of(), out)) {
+                Host.system(), Network.system(), settings.store(), settings.nameServerSetting(), out)) {
             case PASSED -> PASSED;
             case TO_BE_CHANGED -> TO_BE_CHANGED;
             case UNREACHABLE -> UNREACHABLE;

@@ -77,9 +77,9 @@ final class RocketMqKeys {
             .describe(
                     "Light queues that a broker can hold if it keeps each in a file. Keep it at least 5,000 below the broker's `ulimit -n` and `vm.max_map_count`.");
     static final Key<Integer> MAX_ROCKSDB_LIGHT_QUEUES = STORAGE.key(
-                    "maxRocksDbLightQueues", "0", Syntax.number(0, 1_000_000_000))
+                    "maxRocksDbLightQueues", "1000000", Syntax.number(0, 1_000_000_000))
             .describe(
-                    "Names of light queues at a broker with RocksDB, which needs up to 1.6 kB of heap for each; 0: no limit. The embedded broker needs no such limit. The shipped `conf/service.conf` sets 1000000. When half are used, filters share the other half for good.");
+                    "Names of light queues at a broker with RocksDB, which needs up to 1.6 kB of heap for each; 0: no limit. The embedded broker needs no such limit. When half are used, filters share the other half for good. An existing installation gets the default only while less than a quarter is used: see docs/start/existing-cluster.md.");
     static final Key<Duration> PULL_HOLD = STORAGE.key("pullHoldMs", "5000", Syntax.millis(100, 30_000))
             .describe("How long a broker may hold a pull request while there is no new message.");
     static final Key<Long> WINDOW_MEMORY = STORAGE.key("windowMemoryBytes", "0", Syntax.bytes(1 << 16))

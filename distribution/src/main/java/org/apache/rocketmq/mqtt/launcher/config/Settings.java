@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.config;
 
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -142,9 +143,6 @@ public record Settings(
             return Stream.concat(Stream.of(members), furtherGroups.stream()).toList();
         }
 
-        public boolean allowsFormat6() {
-            return true;
-        }
 
         public boolean isInside() {
             return members.isEmpty();
@@ -334,7 +332,7 @@ public record Settings(
                 checked.get(RocketMqKeys.MAX_NUMBERED_TOPICS),
                 topicAccess(checked),
                 clientIdUse(checked),
-                checked.get(RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES));
+                new NameBudget(checked.get(RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES), !checked.isSet(RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES)));
     }
 
     private static ClientIdUse clientIdUse(Validation checked) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.reports;
 
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
+import org.apache.rocketmq.mqtt.launcher.storage.StorageHealth;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,8 +45,7 @@ import org.jspecify.annotations.Nullable;
 public record AccessReport(
         Settings configured,
         Authorizer authorizer,
-        GatewayState stage,
-        @Nullable FileUsers users) implements AccessSource {
+        GatewayState stage, StorageHealth storage, @Nullable FileUsers users) implements AccessSource {
 
     private static final Duration EXPIRES_SOON = Duration.ofDays(14);
 
@@ -52,7 +53,7 @@ public record AccessReport(
     private static final int SHOWN_OF_FILE = 10;
 
     public static AccessReport of(
-            Settings settings, Authorizer authorizer, GatewayState stage, Optional<AuthenticatorChain> authenticators) {
+            Settings settings, Authorizer authorizer, GatewayState stage, StorageHealth storage, Optional<AuthenticatorChain> authenticators) {
         FileUsers users = settings.access().methods().stream()
                 .filter(AccessSettings.Users.class::isInstance)
                 .map(method -> new FileUsers(
@@ -60,7 +61,7 @@ public record AccessReport(
                         () -> authenticators.flatMap(AuthenticatorChain::usersOfFile)))
                 .findFirst()
                 .orElse(null);
-        return new AccessReport(settings, authorizer, stage, users);
+        return new AccessReport(settings, authorizer, stage, storage, users);
     }
 
     @Override
@@ -131,7 +132,7 @@ public record AccessReport(
     @Override
     public List<Setting> settings() {
         return configured.effective().entries().stream()
-                .map(each -> new Setting(each.key(), each.value(), each.source(), each.description()))
+                .map(each -> new Setting(each.key(), each.key().equals(NameBudget.KEY) && storage.holdsBackNameBudget() ? "0" : each.value(), each.source(), each.description()))
                 .toList();
     }
 

@@ -37,7 +37,12 @@ record RocketMqHealth(DataServer dataServer, List<String> nameServers) implement
     }
 
     @Override
-    public List<BrokerState> brokerStates() {
+    public boolean holdsBackNameBudget() {
+ return dataServer.holdsBackNameBudget();
+ }
+
+ @Override
+ public List<BrokerState> brokerStates() {
         return dataServer.brokerStates();
     }
 

@@ -42,7 +42,12 @@ public interface StorageHealth {
         return List.of();
     }
 
-    default Optional<BrokerProbe> probe() {
+    /** Whether the default of {@code maxRocksDbLightQueues} does not apply to this installation yet. */
+ default boolean holdsBackNameBudget() {
+ return false;
+ }
+
+ default Optional<BrokerProbe> probe() {
         return Optional.empty();
     }
 

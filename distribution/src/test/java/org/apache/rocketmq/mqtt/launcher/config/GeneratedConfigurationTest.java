@@ -21,8 +21,6 @@ final class GeneratedConfigurationTest {
 
     private static final int LINE_WIDTH = 120;
 
-    /** Values for new installations. The defaults are for configurations of earlier releases. */
-    private static final Map<Key<?>, String> SHIPPED = Map.of(RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES, "1000000");
 
     private static final String COMMON_TITLE = "Keys that most sites set";
 
@@ -180,8 +178,8 @@ final class GeneratedConfigurationTest {
     private static String sample(Key<?> key) {
         String values = values(key);
         String comment = plain(key.description()) + (values.equals("any text") ? "" : " (" + values + ")");
-        return wrap(comment) + (SHIPPED.containsKey(key) ? "" : "#") + key.name() + "="
-                + SHIPPED.getOrDefault(key, key.fallback()) + "\n";
+        return wrap(comment) + "#" + key.name() + "="
+                + key.fallback() + "\n";
     }
 
     private static String plain(String markdown) {

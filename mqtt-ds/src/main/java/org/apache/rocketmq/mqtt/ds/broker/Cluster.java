@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import static org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient.IDLE_MILLIS;
 
 import java.time.Duration;
@@ -72,7 +73,8 @@ public final class Cluster implements AutoCloseable {
     private final TopicRoutes routes;
     private final CreatedTopics createdTopics;
     private final OpenTopics openTopics;
-    private final LightQueueBudgets budgets;
+    private final EffectiveNameBudget nameBudget;
+ private final LightQueueBudgets budgets;
     private final BrokerListeners listener = new BrokerListeners();
     private volatile boolean nameServerAnswers;
 
@@ -87,17 +89,14 @@ public final class Cluster implements AutoCloseable {
     private volatile @Nullable RepeatingTask watching;
     private volatile @Nullable RepeatingTask confirming;
 
-    /**
-     * @param maxRocksDbLightQueues the setting from which brokers with RocksDB get a boundary; 0: none
-     * @param bookmarks stores the state of the commit logs, the created topics and light queues, for all nodes
-     */
+    /** @param bookmarks stores the state of the commit logs, the created topics and light queues, for all nodes */
     public Cluster(
             Host host,
             Network network,
             List<String> nameServers,
             ClusterAccess access,
             int maxFileLightQueues,
-            int maxRocksDbLightQueues,
+            NameBudget maxRocksDbLightQueues,
             ClusterHooks hooks,
             Bookmarks bookmarks,
             Scheduler scheduler,
@@ -130,13 +129,12 @@ public final class Cluster implements AutoCloseable {
         createdTopics = new CreatedTopics(bookmarks);
         openTopics = new OpenTopics(bookmarks, routes, host::nanos);
         commitLogs = new CommitLogTracker(calls, nameServer, brokers, scheduler, store, () -> listener);
-        budgets = new LightQueueBudgets(
+        nameBudget = new EffectiveNameBudget(maxRocksDbLightQueues, bookmarks, hooks.allCountNames(), host::nanos);
+ budgets = new LightQueueBudgets(
                 brokers,
                 new BrokerFactsCalls(pulls),
                 new LightQueueCensus(bookmarks),
-                maxFileLightQueues,
-                maxRocksDbLightQueues,
-                scheduler,
+                maxFileLightQueues, nameBudget, scheduler,
                 meters);
         meters.gauge("mqtt_brokers_left_out", () -> away().size());
         meters.gauge(
@@ -183,7 +181,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Completes when the brokers are known. Until then, the name server is asked repeatedly. */
     public CompletionStage<Void> start(long refreshMillis) {
-        return store.load().thenCompose(loaded -> {
+        return store.load().thenCompose(loaded -> nameBudget.start(!store.hadEarlierRun())).thenCompose(decided -> {
             brokers.restore();
             return missing.load()
                     .thenCompose(known -> new Retry(CONNECT_PAUSES, scheduler::after)
@@ -280,9 +278,19 @@ public final class Cluster implements AutoCloseable {
         budgets.onRequest(queue);
     }
 
+    /** The {@link NameBudget} that applies now; 0 for none. */
+    public int nameBudget() {
+        return nameBudget.names();
+    }
+
+    /** Whether the key of that budget is not set, and its default does not apply to this installation yet. */
+    public boolean holdsBackNameBudget() {
+        return nameBudget.isHeldBack();
+    }
+
     /** See {@link LightQueueBudget#wideBucketsDue}. */
-    public int wideBucketsDue(Broker broker, int mostNames) {
-        return budgets.wideBucketsDue(broker, mostNames);
+    public int wideBucketsDue(Broker broker) {
+        return budgets.wideBucketsDue(broker);
     }
 
     /** Also those that are not listed. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.util.function.BooleanSupplier;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -15,10 +16,11 @@ import org.apache.rocketmq.mqtt.ds.format.NamespaceOwners;
  * @param repair corrects the answers to pulls from light queues
  * @param isRouted see {@link BrokerCalls#isRouted}
  * @param confirmBoundary see {@link BrokerCalls#withKnownBoundary}
+ * @param allCountNames see {@link EffectiveNameBudget}
  */
 public record ClusterHooks(
         NamespaceOwners owners,
         BrokerCalls.Repair repair,
         BiPredicate<String, TopicName> isRouted,
         Function<Broker, CompletionStage<Void>> confirmBoundary,
-        TrialSends trials) {}
+        TrialSends trials, BooleanSupplier allCountNames) {}

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.util.Comparator;
+import org.apache.rocketmq.mqtt.ds.broker.EffectiveNameBudget.Risk;
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import static org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget.UNLIMITED;
 
 import java.util.HashMap;
@@ -53,7 +56,7 @@ final class LightQueueBudgets {
     private final BrokerFactsCalls calls;
     private final LightQueueCensus census;
     private final int maxInFiles;
-    private final int mostNames;
+    private final EffectiveNameBudget nameBudget;
     private final Scheduler scheduler;
     private final AtomicBoolean isUpdating = new AtomicBoolean(true); // until the start
     private volatile boolean hasNews;
@@ -67,8 +70,7 @@ final class LightQueueBudgets {
             BrokerFactsCalls calls,
             LightQueueCensus census,
             int maxInFiles,
-            int mostNames,
-            Scheduler scheduler,
+            EffectiveNameBudget nameBudget, Scheduler scheduler,
             Meters meters) {
         this.brokers = brokers;
         this.calls = calls;
@@ -76,7 +78,7 @@ final class LightQueueBudgets {
         this.grewAtNanos = host.nanos() - SETTLED_NANOS;
         this.census = census;
         this.maxInFiles = maxInFiles;
-        this.mostNames = mostNames;
+        this.nameBudget = nameBudget;
         this.scheduler = scheduler;
         meters.gauge("mqtt_light_queues_used", () -> {
             Broker broker = tightest();
@@ -137,15 +139,16 @@ final class LightQueueBudgets {
     }
 
     void onRequest(String queue) {
-        if (census.addAsked(queue)) {
+        if (nameBudget.wanted() > 0 && census.addAsked(queue)) {
             hasNews = true;
         }
     }
 
     /** See {@link LightQueueBudget#wideBucketsDue}. */
-    int wideBucketsDue(Broker broker, int mostNames) {
+    int wideBucketsDue(Broker broker) {
         LightQueueBudget budget = broker.lightQueues.budget();
-        return budget == null ? 0 : budget.wideBucketsDue(mostNames, namesAt(broker));
+        int names = nameBudget.names();
+        return budget == null || names == 0 ? 0 : budget.wideBucketsDue(names, namesAt(broker));
     }
 
     private long namesAt(Broker broker) {
@@ -154,11 +157,36 @@ final class LightQueueBudgets {
 
     /** Warns from half of the way on: a boundary cannot be undone. */
     private Optional<BrokerProblem> comingBoundary(Broker broker, LightQueueBudget budget) {
-        if (mostNames == 0 || !broker.mayGetBoundary() || budget.wideBucketsDue(mostNames, 2 * namesAt(broker)) == 0) {
+        int wanted = nameBudget.wanted();
+        if (wanted == 0 || !broker.mayGetBoundary()) {
             return Optional.empty();
         }
-        return Optional.of(new BrokerProblem(
-                broker.name(), broker.address(), Cause.BOUNDARY_AHEAD, "maxRocksDbLightQueues=" + mostNames));
+        if (nameBudget.isHeldBack()) {
+            return budget.nearsBoundary(wanted, namesAt(broker))
+                    ? Optional.of(new BrokerProblem(broker.name(), broker.address(), Cause.NO_NAME_BUDGET, ""))
+                    : Optional.empty();
+        }
+        return budget.wideBucketsDue(wanted, 2 * namesAt(broker)) == 0
+                ? Optional.empty()
+                : Optional.of(new BrokerProblem(
+                        broker.name(), broker.address(), Cause.BOUNDARY_AHEAD, NameBudget.KEY + "=" + wanted));
+    }
+
+    /** What the default budget would mean for a broker. One that has not told its settings may have RocksDB. */
+    private Risk riskOfDefault(Broker broker) {
+        LightQueueBudget budget = broker.lightQueues.budget();
+        int wanted = nameBudget.wanted();
+        if (budget == null) {
+            return broker.isForgotten() ? Risk.NONE : namesAt(broker) < wanted / 4 ? Risk.LOW : Risk.HIGH;
+        }
+        if (!broker.mayGetBoundary()) {
+            return Risk.NONE;
+        }
+        // A site whose earlier configuration has set this number has had its warning, and keeps its budget.
+        boolean isNear = broker.boundaryState().firstBudget() == wanted
+                ? namesAt(broker) >= budget.namesAtBoundary(wanted)
+                : budget.nearsBoundary(wanted, namesAt(broker));
+        return isNear ? Risk.HIGH : Risk.LOW;
     }
 
     LightQueueRoom room() {
@@ -222,7 +250,8 @@ final class LightQueueBudgets {
         if (isLimited(broker)) {
             return new BrokerState.QueueUse(usedAt(broker) + census.shared(), budgetOf(broker));
         }
-        return mostNames > 0 && broker.mayGetBoundary() ? new BrokerState.QueueUse(namesAt(broker), mostNames) : null;
+        int names = nameBudget.names();
+ return names > 0 && broker.mayGetBoundary() ? new BrokerState.QueueUse(namesAt(broker), names) : null;
     }
 
     /** The text has no count, so that it is the same on all gateways. */
@@ -250,7 +279,10 @@ final class LightQueueBudgets {
 
     /** To be called regularly: other gateways and services create queues too. */
     void poll() {
-        if (hasNews || tightest() != null || brokers.all().stream().anyMatch(this::hasLostItsLimit)) {
+        if (nameBudget.isHeldBack()) {
+            nameBudget.poll(brokers.all().stream().map(this::riskOfDefault).max(Comparator.naturalOrder()).orElse(Risk.HIGH));
+        }
+        if (nameBudget.isHeldBack() || hasNews || tightest() != null || brokers.all().stream().anyMatch(this::hasLostItsLimit)) {
             planUpdate();
         }
     }

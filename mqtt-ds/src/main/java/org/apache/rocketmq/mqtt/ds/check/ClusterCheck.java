@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.check;
 
+import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +36,7 @@ public final class ClusterCheck {
     private final Map<Server, BrokerFacts> facts = new LinkedHashMap<>();
     private final List<Section> sections = new ArrayList<>();
     private final Map<String, Denial> denied = new LinkedHashMap<>(); // by cluster
+ private boolean lacksNameBudget;
 
     public enum Result {
         PASSED,
@@ -54,14 +56,12 @@ public final class ClusterCheck {
      * Prints what it finds, and the necessary changes. Does not change settings.
      *
      * @param nameServerSetting what the user has to change for other name servers
-     * @param warnings about the configuration, by key
      */
     public static Result run(
             Host host,
             Network network,
             StoreSettings store,
             String nameServerSetting,
-            Map<String, String> warnings,
             PrintStream out) {
         NameServers nameServers = NameServers.ask(host, network, store.nameServers(), store.access());
         if (nameServers.servers().isEmpty()) {
@@ -70,14 +70,14 @@ public final class ClusterCheck {
         }
         try (ClusterInspection inspection =
                 new ClusterInspection(host, network, nameServers.answering(), store.access())) {
-            Report report = new ClusterCheck(store, nameServers, inspection).report(warnings);
+            Report report = new ClusterCheck(store, nameServers, inspection).report();
             report.lines().forEach(out::println);
             out.flush();
             return report.hasPassed() ? Result.PASSED : Result.TO_BE_CHANGED;
         }
     }
 
-    private Report report(Map<String, String> warnings) {
+    private Report report() {
         sections.add(new Section("name servers", nameServers.rows()));
         Map<Server, String> silent = new HashMap<>();
         for (Server server : nameServers.servers()) {
@@ -97,13 +97,6 @@ public final class ClusterCheck {
                             : examine(known));
         }
         sections.add(new Section("topics", topicRows()));
-        if (!warnings.isEmpty()) {
-            sections.add(new Section(
-                    "configuration",
-                    warnings.entrySet().stream()
-                            .map(each -> Row.warning(each.getKey(), each.getValue()))
-                            .toList()));
-        }
         return new Report(sections, steps());
     }
 
@@ -114,8 +107,7 @@ public final class ClusterCheck {
             rows.add(row(requirement, known));
         }
         if (known.hasConfiguration()) {
-            rows.add(LightQueueAdvice.row(
-                    known, lightQueueCount(known), settings.maxFileLightQueues(), settings.maxRocksDbLightQueues()));
+            addLightQueueRows(known, rows);
         }
         if (findings.stream().anyMatch(finding -> Finding.ACCESS.equals(finding.key()))) {
             denied.putIfAbsent(known.server().cluster(), new Denial(known, known.refusal()));
@@ -125,6 +117,25 @@ public final class ClusterCheck {
         }
         tryRequests(known, Finding.allowDelivery(findings), rows);
         return new Section("broker " + known.server() + ", RocketMQ " + known.versionText(), rows);
+    }
+
+    private void addLightQueueRows(BrokerFacts known, List<Row> rows) {
+        Optional<Long> count = lightQueueCount(known);
+        rows.add(LightQueueAdvice.row(known, count, settings.maxFileLightQueues(), settings.nameBudget().names()));
+        count.flatMap(queues -> LightQueueAdvice.unchosenBudget(known, queues, settings.nameBudget()))
+                .filter(row -> !hasBoundary(known))
+                .ifPresent(row -> {
+                    rows.add(row);
+                    lacksNameBudget = true;
+                });
+    }
+
+    private boolean hasBoundary(BrokerFacts known) {
+        try {
+            return Answers.to(() -> inspection.hasEntries(known.server(), Boundary.MARKERS));
+        } catch (GatewayException e) {
+            return false; // the trial of the same request reports that
+        }
     }
 
     private Optional<Long> lightQueueCount(BrokerFacts known) {
@@ -202,7 +213,10 @@ public final class ClusterCheck {
         for (BrokerFacts each : slavesFirst) {
             BrokerSteps.settings(each, Requirement.checkAll(each), addresses).ifPresent(steps::add);
         }
-        slavesFirst.forEach(each -> LightQueueAdvice.toRocksDb(each).ifPresent(steps::add));
+        if (lacksNameBudget) {
+ steps.add(LightQueueAdvice.chooseBudget(settings.nameBudget()));
+ }
+ slavesFirst.forEach(each -> LightQueueAdvice.toRocksDb(each).ifPresent(steps::add));
         List<String> others = facts.values().stream()
                 .flatMap(each -> BrokerSteps.others(Requirement.checkAll(each)).stream())
                 .collect(Collectors.toList());

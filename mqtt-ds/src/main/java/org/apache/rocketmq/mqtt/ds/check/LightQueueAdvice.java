@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.check;
 
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import java.util.List;
 import java.util.Optional;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
@@ -27,7 +28,7 @@ final class LightQueueAdvice {
             return Row.passed(
                     ROOM,
                     budget.keepsNames() && maxInRocksDb > 0
-                            ? "in RocksDB, at most maxRocksDbLightQueues=" + maxInRocksDb
+                            ? "in RocksDB, at most " + NameBudget.KEY + "=" + maxInRocksDb
                             : limit);
         }
         if (budget.isExceeded()) {
@@ -42,6 +43,32 @@ final class LightQueueAdvice {
         return LightQueueRoom.isRunningOut(count.get(), queues)
                 ? Row.advice(ROOM, detail + "; " + LightQueueRoom.outlook(count.get(), queues))
                 : Row.passed(ROOM, detail);
+    }
+
+    /**
+     * Empty unless the broker has so many light queues that the operator must choose their budget. Only the metadata tells
+     * whether the default applies, so the text holds for both cases.
+     */
+    static Optional<Row> unchosenBudget(BrokerFacts facts, long count, NameBudget setting) {
+        LightQueueBudget budget = LightQueueBudget.of(facts);
+        if (!setting.isDefault() || !budget.keepsNames() || !budget.nearsBoundary(setting.names(), count)) {
+            return Optional.empty();
+        }
+        return Optional.of(Row.failed(
+                "a budget of names",
+                count + " light queues, and " + NameBudget.KEY + " is not set (expected: set from "
+                        + budget.namesAtBoundary(setting.names()) / 2
+                        + " on): an installation that is upgraded with so many has no limit"));
+    }
+
+    static Step chooseBudget(NameBudget setting) {
+        return new Step(
+                "choose how many names of light queues the heap of a broker must hold",
+                List.of(
+                        "When half are used, all devices share buckets for good. Take the size of your future fleet if that is",
+                        "larger, or 0 for no limit: see docs/start/existing-cluster.md#budget-of-light-queues.",
+                        "Add to conf/service.conf of each gateway, or set MQTT_MAX_ROCKS_DB_LIGHT_QUEUES:",
+                        "  " + NameBudget.KEY + "=" + setting.names()));
     }
 
     private static String costOfFile(BrokerFacts facts) {

@@ -61,6 +61,11 @@ public record BrokerProblem(String broker, String address, Cause cause, String d
                 "At half, all devices share buckets for good: RocketMQ consumers of a light queue get no further messages of"
                         + " gateways, and a restore of an older backup skips messages. To avoid that, raise the broker's heap and"
                         + " maxRocksDbLightQueues"),
+        NO_NAME_BUDGET(
+                "has many light queues, and no limit for their names in its heap",
+                "The default does not apply, because it would soon make all devices share buckets for good. Add"
+                        + " maxRocksDbLightQueues=1000000 to conf/service.conf, or the size of your future fleet, or 0 for"
+                        + " no limit: see docs/start/existing-cluster.md#budget-of-light-queues"),
         LOG_NEARS_LIMIT(
                 "has a commit log that nears its limit",
                 "At the limit, no messages are stored there. Replace the broker with one of another name"),
@@ -93,7 +98,7 @@ public record BrokerProblem(String broker, String address, Cause cause, String d
         return cause != Cause.READ_ONLY
                 && cause != Cause.INDEX_BEHIND
                 && cause != Cause.FEW_LIGHT_QUEUES
-                && cause != Cause.BOUNDARY_AHEAD
+                && cause != Cause.BOUNDARY_AHEAD && cause != Cause.NO_NAME_BUDGET
                 && cause != Cause.LOG_NEARS_LIMIT;
     }
 }

@@ -63,9 +63,19 @@ public record LightQueueBudget(
      * @param mostNames the gateway's setting
      */
     public int wideBucketsDue(int mostNames, long usedNames) {
-        long half = Math.min(mostNames, queues(mostNames)) / 2;
+        long half = namesAtBoundary(mostNames);
         long buckets = Math.max(LmqNames.FEWEST_WIDE_BUCKETS, half);
         return usedNames >= half && usedNames + buckets <= quota ? (int) buckets : 0;
+    }
+
+    /** The names from which the broker gets its boundary: half of the gateway's setting, or of its quota. */
+    public long namesAtBoundary(int mostNames) {
+        return Math.min(mostNames, queues(mostNames)) / 2;
+    }
+
+    /** Whether the broker is at least half of the way to its boundary. */
+    public boolean nearsBoundary(int mostNames, long usedNames) {
+        return 2 * usedNames >= namesAtBoundary(mostNames);
     }
 
     /** The budget and the setting that it comes from. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -163,12 +164,11 @@ final class ClusterTest {
     void removesNoBrokerForTheTimeWithoutANameServer() throws Exception {
         AtomicLong skippedNanos = new AtomicLong();
         try (Cluster waiting = new Cluster(
-                aheadBy(skippedNanos),
+                TestClusters.aheadBy(skippedNanos),
                 Network.system(),
                 List.of(names.address()),
                 TestSettings.OPEN,
-                TestSettings.MAX_FILE_LIGHT_QUEUES,
-                0,
+                TestSettings.MAX_FILE_LIGHT_QUEUES, NameBudget.NONE,
                 TestClusters.NO_HOOKS,
                 metadata,
                 scheduler,
@@ -219,12 +219,11 @@ final class ClusterTest {
         names.lists(Map.of("broker-b", learned.address()));
         AtomicLong skippedNanos = new AtomicLong();
         try (Cluster restarted = new Cluster(
-                aheadBy(skippedNanos),
+                TestClusters.aheadBy(skippedNanos),
                 Network.system(),
                 List.of(names.address()),
                 TestSettings.OPEN,
-                TestSettings.MAX_FILE_LIGHT_QUEUES,
-                0,
+                TestSettings.MAX_FILE_LIGHT_QUEUES, NameBudget.NONE,
                 TestClusters.NO_HOOKS,
                 metadata,
                 scheduler,
@@ -289,14 +288,6 @@ final class ClusterTest {
         assertThat(done(cluster.routes().queues(TOPIC))).isPresent();
     }
 
-    private static Host aheadBy(AtomicLong nanos) {
-        return (Host) Proxy.newProxyInstance(
-                Host.class.getClassLoader(),
-                new Class<?>[] {Host.class},
-                (proxy, method, arguments) -> method.getName().equals("nanos")
-                        ? (Object) (Host.system().nanos() + nanos.get())
-                        : method.invoke(Host.system(), arguments));
-    }
 
     @Test
     void readsFromAMasterThatCannotStoreOrWhoseSlaveRefuses() throws Exception {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogBookmarks;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -46,6 +49,8 @@ final class LightQueueWatchTest {
     private static final String TOPIC = "parent";
     private static final String OF_4 = "maxLmqConsumeQueueNum=20000";
     private static final String OF_5_5 = "enableLmqQuota=false";
+    private static final String IN_ROCKSDB = OF_5_5 + " rocksdbCQDoubleWriteEnable=true combineCQUseRocksdbForLmq=true";
+    private static final NameBudget DEFAULT = new NameBudget(10_000, true);
 
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final CountingMeters meters = new CountingMeters();
@@ -54,7 +59,9 @@ final class LightQueueWatchTest {
     private final ScriptedServer server = new ScriptedServer().hasEmptyQueues().storesAt(100);
     private final List<Cluster> clusters = new ArrayList<>();
 
-    private int nameBudget;
+    private final AtomicLong skippedNanos = new AtomicLong();
+
+ private NameBudget nameBudget = NameBudget.NONE;
 
     @AfterEach
     void close() {
@@ -65,9 +72,9 @@ final class LightQueueWatchTest {
 
     @Test
     void warnsLongBeforeABoundary() throws Exception {
-        brokerIs("V5_5_0", OF_5_5 + " rocksdbCQDoubleWriteEnable=true combineCQUseRocksdbForLmq=true");
+        brokerIs("V5_5_0", IN_ROCKSDB);
         server.showsMarkerAt(100);
-        nameBudget = 10_000;
+        nameBudget = new NameBudget(10_000, false);
         Cluster cluster = gateway();
 
         use(cluster, 0, 2_000);
@@ -75,11 +82,90 @@ final class LightQueueWatchTest {
         use(cluster, 0, 3_000);
 
         assertThat(problem(cluster)).contains(Cause.BOUNDARY_AHEAD);
-        assertThat(cluster.wideBucketsDue(broker(cluster), 10_000)).isZero();
+        assertThat(cluster.wideBucketsDue(broker(cluster))).isZero();
         assertThat(cluster.lightQueueUse(broker(cluster))).isNotNull().satisfies(use -> {
             assertThat(use.used()).isBetween(2_700L, 3_300L);
             assertThat(use.budget()).isEqualTo(10_000);
         });
+    }
+
+    @Test
+    void aNewInstallationHasTheDefaultBudgetAlsoAfterARestart() throws Exception {
+        brokerIs("V5_5_0", IN_ROCKSDB);
+        server.showsMarkerAt(100);
+        nameBudget = DEFAULT;
+        assertThat(gateway().nameBudget()).isEqualTo(10_000);
+        awaitStoredBroker();
+
+        Cluster restarted = gateway();
+        use(restarted, 0, 6_000);
+
+        assertThat(restarted.wideBucketsDue(broker(restarted))).isEqualTo(5_000);
+    }
+
+    @Test
+    void anUpgradeGivesNoBoundaryUntilTheKeyIsSet() throws Exception {
+        Cluster cluster = upgradedTo(DEFAULT, IN_ROCKSDB);
+        use(cluster, 0, 6_000);
+
+        passTheTimeOfCounting(cluster);
+
+        assertThat(cluster.holdsBackNameBudget()).isTrue();
+        assertThat(cluster.wideBucketsDue(broker(cluster))).isZero();
+        assertThat(cluster.lightQueueUse(broker(cluster))).isNull();
+        assertThat(problem(cluster)).contains(Cause.NO_NAME_BUDGET);
+
+        nameBudget = new NameBudget(10_000, false);
+        Cluster chosen = gateway();
+        use(chosen, 0, 6_000);
+        assertThat(chosen.wideBucketsDue(broker(chosen))).isEqualTo(5_000);
+        assertThat(problem(chosen)).contains(Cause.BOUNDARY_AHEAD);
+    }
+
+    /** The names are only asked for, so they are not known at the start. */
+    @ParameterizedTest
+    @CsvSource({"2000, 0, 10000", "3000, 0, 0", "3000, 50000, 0", "3000, 10000, 10000", "6000, 10000, 0"})
+    void anUpgradedInstallationGetsTheDefaultOnlyFarFromABoundary(int names, long earlierBudget, int applies) throws Exception {
+        Cluster cluster = upgradedTo(DEFAULT, IN_ROCKSDB);
+        broker(cluster).boundaryState().setFirstBudget(earlierBudget);
+        done(cluster.refresh());
+        assertThat(cluster.nameBudget()).isZero();
+        assertThat(problem(cluster)).isEmpty();
+
+        IntStream.range(0, names).forEach(i -> cluster.onLightQueueRequest("%LMQ%dev%" + i + "%cmd%"));
+        passTheTimeOfCounting(cluster);
+
+        assertThat(cluster.nameBudget()).isEqualTo(applies);
+    }
+
+    @Test
+    void anUpgradedInstallationWithFilesGetsTheDefaultAtOnce() throws Exception {
+        Cluster cluster = upgradedTo(DEFAULT, OF_5_5);
+
+        done(cluster.refresh());
+
+        assertThat(cluster.nameBudget()).isEqualTo(10_000);
+    }
+
+    private Cluster upgradedTo(NameBudget budget, String settings) throws Exception {
+        brokerIs("V5_5_0", settings);
+        server.showsMarkerAt(100);
+        Cluster before = gateway();
+        awaitStoredBroker();
+        before.close();
+        clusters.remove(before);
+        nameBudget = budget;
+        return gateway();
+    }
+
+    private void awaitStoredBroker() {
+        await().until(() -> !done(metadata.load(CommitLogBookmarks.PREFIX)).isEmpty());
+    }
+
+    private void passTheTimeOfCounting(Cluster cluster) throws Exception {
+        done(cluster.refresh());
+        skippedNanos.addAndGet(EffectiveNameBudget.COUNTING_NANOS);
+        done(cluster.refresh());
     }
 
     @Test
@@ -166,7 +252,7 @@ final class LightQueueWatchTest {
 
     @Test
     void rocksDbHasNoLimitAlsoForAGatewayThatCannotAskItYet() throws Exception {
-        brokerIs("V5_5_0", OF_5_5 + " rocksdbCQDoubleWriteEnable=true combineCQUseRocksdbForLmq=true");
+        brokerIs("V5_5_0", IN_ROCKSDB);
         server.showsMarkerAt(100);
         Cluster cluster = gateway();
         use(cluster, 0, 30_000);
@@ -272,7 +358,7 @@ final class LightQueueWatchTest {
     }
 
     private Cluster started() throws Exception {
-        Cluster cluster = TestClusters.withNameBudget(server.address(), nameBudget, metadata, scheduler, meters);
+        Cluster cluster = TestClusters.withNameBudget(TestClusters.aheadBy(skippedNanos), server.address(), nameBudget, metadata, scheduler, meters);
         clusters.add(cluster);
         done(cluster.start(60_000));
         await().until(() -> broker(cluster).progress() != null);

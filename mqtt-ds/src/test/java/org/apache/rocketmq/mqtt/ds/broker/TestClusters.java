@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.util.concurrent.atomic.AtomicLong;
+import java.lang.reflect.Proxy;
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,29 +26,28 @@ public final class TestClusters {
     /** Brokers get no trial message, and no boundary. */
     public static Cluster of(
             List<String> nameServers, ClusterAccess access, Bookmarks bookmarks, Scheduler scheduler, Meters meters) {
-        return of(nameServers, access, 0, NO_HOOKS, bookmarks, scheduler, meters);
+        return of(Host.system(), nameServers, access, NameBudget.NONE, NO_HOOKS, bookmarks, scheduler, meters);
     }
 
     public static Cluster withTrials(
             String nameServer, TrialSends trials, Bookmarks bookmarks, Scheduler scheduler, Meters meters) {
-        return of(List.of(nameServer), TestSettings.OPEN, 0, hooks(trials), bookmarks, scheduler, meters);
+        return of(Host.system(), List.of(nameServer), TestSettings.OPEN, NameBudget.NONE, hooks(trials), bookmarks, scheduler, meters);
     }
 
-    public static Cluster withNameBudget(
-            String nameServer, int names, Bookmarks bookmarks, Scheduler scheduler, Meters meters) {
-        return of(List.of(nameServer), TestSettings.OPEN, names, NO_HOOKS, bookmarks, scheduler, meters);
+    static Cluster withNameBudget(Host host, 
+            String nameServer, NameBudget names, Bookmarks bookmarks, Scheduler scheduler, Meters meters) {
+        return of(host, List.of(nameServer), TestSettings.OPEN, names, NO_HOOKS, bookmarks, scheduler, meters);
     }
 
-    private static Cluster of(
+    private static Cluster of(Host host, 
             List<String> nameServers,
             ClusterAccess access,
-            int names,
+            NameBudget names,
             ClusterHooks hooks,
             Bookmarks bookmarks,
             Scheduler scheduler,
             Meters meters) {
-        return new Cluster(
-                Host.system(),
+        return new Cluster(host,
                 Network.system(),
                 nameServers,
                 access,
@@ -57,12 +59,21 @@ public final class TestClusters {
                 meters);
     }
 
+    /** The real host, with a clock that is ahead. */
+    static Host aheadBy(AtomicLong nanos) {
+        return (Host) Proxy.newProxyInstance(
+                Host.class.getClassLoader(),
+                new Class<?>[] {Host.class},
+                (proxy, method, arguments) -> method.getName().equals("nanos")
+                        ? (Object) (Host.system().nanos() + nanos.get())
+                        : method.invoke(Host.system(), arguments));
+    }
+
     private static ClusterHooks hooks(TrialSends trials) {
         return new ClusterHooks(
                 new NamespaceOwners(Set.of(), Tenants.none()),
                 (queue, offset, pulled) -> CompletableFuture.completedStage(pulled),
                 (storedIn, topic) -> false,
-                broker -> CompletableFuture.completedStage(null),
-                trials);
+                broker -> CompletableFuture.completedStage(null), trials, () -> true);
     }
 }

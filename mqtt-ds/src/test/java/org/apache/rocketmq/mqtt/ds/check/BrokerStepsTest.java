@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.check;
 
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -134,5 +135,21 @@ final class BrokerStepsTest {
         assertThat(LightQueueAdvice.row(master(settings), Optional.empty(), 15_000, 1_000)
                         .detail())
                 .contains(detail);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "storeType=defaultRocksDB, 250, true, true",
+        "storeType=defaultRocksDB, 249, true, false",
+        "storeType=defaultRocksDB, 900, false, false",
+        "storeType=defaultRocksDB enableLmqQuota=true maxLmqConsumeQueueNum=200, 45, true, true",
+        "storeType=defaultRocksDB mqttLightQueueIndex=true, 900, true, false",
+        "storeType=default, 900, true, false"
+    })
+    void failsFromAQuarterOfABudgetThatIsNotSet(String settings, long count, boolean isDefault, boolean fails) {
+        assertThat(LightQueueAdvice.unchosenBudget(master(settings), count, new NameBudget(1_000, isDefault))
+                        .filter(Report.Row::hasFailed)
+                        .isPresent())
+                .isEqualTo(fails);
     }
 }

@@ -26,7 +26,7 @@ final class WebhookClientTest {
     void start() throws IOException {
         receiver = new Receiver();
         client = new WebhookClient(
-                new WebhookSettings(receiver.url(), "", false),
+                new WebhookSettings(receiver.url(), "", false, ""),
                 new WebhookClient.Purpose("test", result -> new CountingMeters().counter(result), "now", "all"),
                 Host.system());
     }

@@ -42,7 +42,7 @@ final class WebhookTest {
 
     private Webhook webhook(boolean requiresPermission) {
         return new Webhook(
-                new WebhookSettings(receiver.url(), "a secret of the test", requiresPermission),
+                new WebhookSettings(receiver.url(), "a secret of the test", requiresPermission, ""),
                 scheduler,
                 meters,
                 Host.system());

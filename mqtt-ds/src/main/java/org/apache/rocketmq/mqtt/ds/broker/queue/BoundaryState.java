@@ -10,6 +10,7 @@ public final class BoundaryState {
 
     private final AtomicInteger sends = new AtomicInteger();
     private volatile @Nullable Boundary boundary;
+    private volatile long firstBudget;
     private volatile boolean isAnnounced;
     private volatile boolean areEarlierMessagesDeleted;
 
@@ -58,5 +59,14 @@ public final class BoundaryState {
 
     public boolean hasOpenSends() {
         return sends.get() > 0;
+    }
+
+    /** The first budget of names that any gateway has had for the broker; 0 if none is known. */
+    public long firstBudget() {
+        return firstBudget;
+    }
+
+    public void setFirstBudget(long names) {
+        firstBudget = names;
     }
 }

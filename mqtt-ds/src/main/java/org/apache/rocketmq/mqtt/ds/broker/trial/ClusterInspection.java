@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker.trial;
 
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,6 +46,13 @@ public final class ClusterInspection implements AutoCloseable {
         return new BrokerFactsCalls(client)
                 .lightQueueCount(server.address())
                 .thenApply(count -> count.map(BrokerFactsCalls.LightQueueCount::queues));
+    }
+
+    /** Whether a light queue of a server has ever had a message. */
+    public CompletionStage<Boolean> hasEntries(BrokerFacts.Server server, String lightQueue) {
+        return client.call(server.address(), RequestCode.GET_MAX_OFFSET, RequestHeaders.maxOffset(lightQueue, 0))
+                .thenApply(response -> AsyncRemotingClient.isSuccess(response)
+                        && Long.parseLong(response.getExtFields().getOrDefault("offset", "0")) > 0);
     }
 
     /** The topics of a cluster, except those that brokers create for themselves. Also asks for the route of one. */
