@@ -33,6 +33,7 @@ record distribution values.txt offered launcher.config.FormerValuesTest
 record distribution message-properties.txt offered launcher.FormerPropertiesTest
 record distribution pages.txt offered launcher.admin.FormerPagesTest
 record distribution metrics.txt offered launcher.docs.FormerMetricsTest
+record distribution plugin-api.txt offered launcher.PluginApiTest
 record distribution served.txt sh "$NEW/distribution/src/test/former/record-served.sh" "$OLD"
 record distribution commands.txt sh "$NEW/distribution/src/test/former/commands.sh" "$OLD"
 record mqtt-api api.txt offered api.resource.FormerApiTest

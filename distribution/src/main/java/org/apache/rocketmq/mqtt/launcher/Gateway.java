@@ -11,10 +11,8 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.Listener;
-import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
-import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.NodeList;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.process.CommonPool;
@@ -25,14 +23,11 @@ import org.apache.rocketmq.mqtt.launcher.reports.GatewayState;
 import org.apache.rocketmq.mqtt.launcher.storage.DeviceFeatures;
 import org.apache.rocketmq.mqtt.launcher.storage.Storage;
 import org.apache.rocketmq.mqtt.launcher.storage.StorageHealth;
-import org.apache.rocketmq.mqtt.launcher.storage.StoreDefaults;
 import org.apache.rocketmq.mqtt.launcher.warmup.WarmUp;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.util.ClassUtils;
 
 /** A gateway, as a process ({@link #main}) or inside another program. It owns all its parts from start to close. */
 public final class Gateway implements Launch.Part {
@@ -85,8 +80,7 @@ public final class Gateway implements Launch.Part {
     }
 
     private static Gateway start(Settings settings, WarmUp warmUp, @Nullable ClusterNode node) {
-        DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
-        beans.setAllowBeanDefinitionOverriding(true); // beans of the user replace ours
+        CompleteBeans beans = new CompleteBeans();
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext(beans);
         context.registerBean(Settings.class, () -> settings);
         context.registerBean(WarmUp.class, () -> warmUp);
@@ -95,7 +89,7 @@ public final class Gateway implements Launch.Part {
         }
         context.register(GatewayBeans.class);
         try {
-            settings.extension().ifPresent(name -> context.register(extension(name)));
+            settings.extension().ifPresent(name -> context.register(Plugin.find(name, Object.class)));
             context.refresh();
             Gateway gateway = new Gateway(context, settings, node);
             gateway.startWarnings().forEach(LOG::warn);
@@ -114,7 +108,7 @@ public final class Gateway implements Launch.Part {
             return gateway;
         } catch (RuntimeException e) {
             context.close();
-            throw StartException.of(e);
+            throw StartException.of(PluginLinks.explained(e));
         } catch (Error e) { // such as a missing class; a program that goes on must get ports and folders back
             beans.destroySingletons();
             throw e;
@@ -123,14 +117,6 @@ public final class Gateway implements Launch.Part {
 
     private BooleanSupplier watchReadiness() {
         return context.getBean(GatewayPages.class).watchReadiness(context.getBean("scheduler", ThreadScheduler.class));
-    }
-
-    private static Class<?> extension(String name) {
-        try {
-            return ClassUtils.forName(name, null);
-        } catch (ClassNotFoundException e) {
-            throw new ConfigurationException("extension: " + name + " (expected: a class on the class path)");
-        }
     }
 
     public InetSocketAddress mqttAddress() {
@@ -215,14 +201,9 @@ public final class Gateway implements Launch.Part {
     }
 
     private List<String> startWarnings() {
-        List<String> all = new ArrayList<>(StoreDefaults.warnings(context.getBean(Ports.class)));
-        all.addAll(StoreDefaults.ofWillDelay(
-                context.getBean(Ports.class).sessions(),
-                settings.connect().restarts().willDelay()));
-        all.addAll(Listening.warnings(
+        return Listening.warnings(
                 settings.listeners(),
-                context.getBean(MqttServer.class).addresses().keySet()));
-        return all;
+                context.getBean(MqttServer.class).addresses().keySet());
     }
 
     /** For {@code bin/mqttctl}, which reads this line. The last value may contain blanks. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
@@ -36,7 +38,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.ClientEventListeners;
 import org.apache.rocketmq.mqtt.common.internal.stepback.LeaseWatch;
 import org.apache.rocketmq.mqtt.common.internal.stepback.StepBack;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -186,6 +188,11 @@ class GatewayBeans {
     }
 
     @Bean
+    RetainedOrder retainedOrder(RetainedStore retainedStore, Host host) {
+        return new RetainedOrder(retainedStore, host);
+    }
+
+    @Bean
     Bookmarks bookmarks(Metadata metadata) {
         return metadata.bookmarks();
     }
@@ -278,7 +285,7 @@ class GatewayBeans {
             ClientLoops clientLoops,
             RouteTable routeTable,
             Bookmarks bookmarks,
-            RetainedStore retainedStore,
+            RetainedOrder retainedOrder,
             Gateways gateways,
             ThreadScheduler scheduler,
             PauseDetector stalls,
@@ -291,7 +298,7 @@ class GatewayBeans {
         if (settings.ownStore().isPresent()) {
             return null;
         }
-        DataServer.Metadata stored = new DataServer.Metadata(routeTable, bookmarks, retainedStore, gateways);
+        DataServer.Metadata stored = new DataServer.Metadata(routeTable, bookmarks, retainedOrder, gateways);
         DataServer server = new DataServer(
                 host, brokerNetwork.sockets(), settings.store(), stored, scheduler, stalls, traces, meters);
         server.openReceipts(
@@ -352,18 +359,21 @@ class GatewayBeans {
     }
 
     @Bean
+    MemoryBudget memory(Storage storage) {
+        return storage.memory();
+    }
+
+    @Bean
     Ports ports(
             MessageStore messageStore,
             LightQueues lightQueues,
             RouteTable routeTable,
             SessionStore sessionStore,
             WillStore willStore,
-            RetainedStore retainedStore,
+            RetainedOrder retainedOrder,
             RetryStore retryStore,
             Authenticator authenticator,
-            Authorizer authorizer,
-            Meters meters,
-            Peers peers,
+            Authorizer authorizer, MemoryBudget memory, Meters meters, Peers peers,
             Nodes nodes,
             PauseDetector stalls,
             Bans bans,
@@ -372,18 +382,18 @@ class GatewayBeans {
             History history,
             Optional<EventPublisher> publisher, // a plug-in may replace it
             Traces traces) {
+        RetainedStore retained = retainedOrder.store();
         return new Ports(
                 messageStore,
                 lightQueues,
                 routeTable,
                 sessionStore,
                 willStore,
-                publisher.map(own -> own.withFigures(retainedStore)).orElse(retainedStore),
+                publisher.map(own -> own.withFigures(retained)).orElse(retained),
+                retainedOrder,
                 retryStore,
                 new BanCheck(bans, authenticator, tenants),
-                authorizer,
-                meters,
-                peers,
+                authorizer, memory, meters, peers,
                 nodes,
                 stalls,
                 ClientEventListeners.of(new TracedEvents(traces), history.before(clientEvents)),
@@ -397,7 +407,7 @@ class GatewayBeans {
             Metadata metadata,
             Storage storage,
             MessageStore messageStore,
-            RetainedStore retainedStore,
+            RetainedOrder retainedOrder,
             Bookmarks bookmarks,
             Gateways gateways,
             Tenants tenants,
@@ -412,8 +422,7 @@ class GatewayBeans {
                 new DeviceFeatures.Parts(
                         metadata,
                         storage,
-                        messageStore,
-                        retainedStore,
+                        messageStore, retainedOrder,
                         bookmarks,
                         gateways,
                         tenants,
@@ -502,7 +511,7 @@ class GatewayBeans {
         return new SelfReport(
                 durableState.nodeName(),
                 system,
-                AccessReport.of(settings, authorizer, stage, authenticators),
+                AccessReport.of(settings, authorizer, stage, storage.health(), authenticators),
                 stage,
                 pages,
                 storage.health(),
@@ -528,7 +537,7 @@ class GatewayBeans {
             @Nullable DataServer dataServer,
             MessageStore messageStore,
             LightQueues lightQueues,
-            RetainedStore retainedStore,
+            RetainedOrder retainedOrder,
             RouteTable routeTable,
             Nodes nodes,
             Peers peers,
@@ -568,8 +577,7 @@ class GatewayBeans {
                                 .thenCompose(counts -> new Totals(counts.claims(), counts.sessions(), counts.retained())
                                         .ofClients(metadata.clients())),
                         new ApiPorts.Messages(
-                                messageStore,
-                                retainedStore,
+                                messageStore, retainedOrder,
                                 storage.archive(),
                                 storage.redelivery(),
                                 routeTable,

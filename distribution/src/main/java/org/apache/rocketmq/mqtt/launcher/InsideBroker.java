@@ -31,7 +31,8 @@ public final class InsideBroker {
     private InsideBroker() {}
 
     /**
-     * Starts the gateway in the background. Copies of the plug-in of earlier releases call this method by its signature.
+     * Starts the gateway in the background. Part of the API for plug-ins: the jar that a user has copied into the
+     * broker outlives upgrades, and calls this method by its signature.
      *
      * @param info takes a line for the log of the broker, as does {@code error}
      */

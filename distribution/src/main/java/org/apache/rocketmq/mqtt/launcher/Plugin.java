@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.launcher;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.rocketmq.mqtt.launcher.config.AccessSettings;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationReader;
@@ -33,10 +34,16 @@ public final class Plugin {
                 own.properties().map(ConfigurationReader::properties).orElse(Map.of()));
     }
 
-    /** Runs no code of the class. @throws ConfigurationException if it is missing, or has another type */
+    /**
+     * Runs no code of the class.
+     *
+     * @throws ConfigurationException if it is missing, has another type, or does not fit this release
+     */
     public static Class<?> find(String className, Class<?> port) {
+        ClassLoader loader = Objects.requireNonNull(ClassUtils.getDefaultClassLoader());
+        PluginLinks.check(className, loader);
         try {
-            Class<?> found = ClassUtils.forName(className, null);
+            Class<?> found = ClassUtils.forName(className, loader);
             if (!port.isAssignableFrom(found)) {
                 throw refused(className, "is not a " + port.getName());
             }

@@ -149,9 +149,6 @@ final class GatewayStartTest {
     void extensionReplacesABean() throws MqttException {
         try (Gateway gateway = Gateway.start(settings(Map.of("MQTT_EXTENSION", OnlyAlice.class.getName())))) {
             connect(gateway, "alice");
-            assertThat(gateway.details())
-                    .as("the stores of the gateway override all defaults")
-                    .noneMatch(line -> line.contains("does not override"));
 
             MqttException refused = catchThrowableOfType(MqttException.class, () -> connect(gateway, "bob"));
 

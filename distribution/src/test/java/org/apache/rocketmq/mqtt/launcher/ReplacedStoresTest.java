@@ -79,15 +79,7 @@ final class ReplacedStoresTest {
                     .hasSize(1)
                     .isSubsetOf(MESSAGES.appended());
             assertThat(send(gateway, home, "GET", "/retained")).contains("replaced/1");
-            client.disconnect();
-            assertThat(gateway.details())
-                    .filteredOn(line -> line.contains("does not override"))
-                    .as("only for stores of the extension")
-                    .allMatch(line -> line.startsWith("WARN extension: " + InMemoryMessageStore.class.getName()))
-                    .anyMatch(line -> line.endsWith(
-                            "MessageStore.append(Message, PublishHistory): subscribers get no messages from memory"))
-                    .noneMatch(line -> line.contains("appendOnce") || line.contains("see its Javadoc"));
-        }
+            client.disconnect();        }
     }
 
     private static String send(Gateway gateway, Path home, String method, String path) throws Exception {

@@ -47,8 +47,7 @@ final class StorePluginTest {
                 .contains("serves only one gateway");
         try {
             assertThat(installed.run(Installation.GATEWAY, EXAMPLE, "start").output())
-                    .contains("ready: ", "store " + ExampleStore.NAME)
-                    .doesNotContain("does not override");
+                    .contains("ready: ", "store " + ExampleStore.NAME);
         } finally {
             installed.run(Installation.GATEWAY, EXAMPLE, "stop");
         }

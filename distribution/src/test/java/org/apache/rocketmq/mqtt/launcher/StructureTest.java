@@ -47,7 +47,6 @@ final class StructureTest {
                 .filteredOn(user -> !user.matches(".*\\.compat\\..*|meta\\.(state|member)\\..*"))
                 .isSubsetOf(
                         "common.port.Nodes",
-                        "common.port.LoneNode",
                         "common.port.SingleNode",
                         "meta.client.lease.MetaNodes");
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -32,7 +33,6 @@ import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Redelivery;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +105,7 @@ public record ApiPorts(
      */
     public record Messages(
             MessageStore store,
-            RetainedStore retained,
+            RetainedOrder retained,
             MessageArchive archive,
             Redelivery redelivery,
             RouteTable routes,

@@ -176,7 +176,7 @@ final class Resources {
                 new Waits(messages.routes(), ports.queues(), host),
                 new AnswerTopics(ports.devices().forwards().bookmarks(), host),
                 ports.devices().publishedReceipts());
-        TopicResource topics = new TopicResource(insight.topics(), insight.subscriptions(), messages.retained(), calls);
+        TopicResource topics = new TopicResource(insight.topics(), insight.subscriptions(), messages.retained().store(), calls);
         MessageResource stored = new MessageResource(
                 messages.archive(),
                 messages.routes(),
@@ -192,7 +192,7 @@ final class Resources {
                         ports.devices().takeRates(),
                         host)
                 .routes());
-        routes.addAll(new RetainedResource(messages.retained(), messages.archive(), checks, host).routes());
+        routes.addAll(new RetainedResource(messages.retained().store(), messages.archive(), checks, host).routes());
         routes.addAll(new SubscriptionResource(calls, messages.routes(), ports.queues()).routes());
         routes.addAll(new DeadLetterResource(clients, ports.storedQueues(), messages.redelivery(), host).routes());
         routes.addAll(topics.routes());

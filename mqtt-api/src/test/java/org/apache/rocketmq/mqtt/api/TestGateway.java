@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
@@ -176,9 +177,7 @@ final class TestGateway implements AutoCloseable {
                 wanted -> isDraining = wanted,
                 this::forgetBroker,
                 () -> CompletableFuture.completedStage(new Totals(2, 3, 4)),
-                new ApiPorts.Messages(
-                        messages,
-                        retained,
+                new ApiPorts.Messages(messages, new RetainedOrder(retained, Host.system()),
                         new FakeArchive(messages.queueOf(new TopicFilter("a/#")), messages),
                         (client, message) -> {
                             redelivered.add(client + " " + message.topic());

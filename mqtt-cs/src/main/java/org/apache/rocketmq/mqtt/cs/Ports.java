@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
@@ -20,6 +22,8 @@ import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 /**
  * The interfaces through which the MQTT server reaches RocketMQ, the metadata and the other nodes.
  *
+ * @param retained what subscribers read; writes go through {@code retainedOrder}
+ * @param memory shared with {@code queues}
  * @param pauses detects pauses of this process; the MQTT server calls its {@code tick}
  */
 public record Ports(
@@ -29,9 +33,11 @@ public record Ports(
         SessionStore sessions,
         WillStore wills,
         RetainedStore retained,
+        RetainedOrder retainedOrder,
         RetryStore retries,
         Authenticator authenticator,
         Authorizer authorizer,
+        MemoryBudget memory,
         Meters meters,
         Peers peers,
         Nodes nodes,

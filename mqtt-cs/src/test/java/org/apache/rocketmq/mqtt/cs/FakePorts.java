@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
+import org.apache.rocketmq.mqtt.common.internal.port.LocalRoutes;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import java.util.Collection;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -24,12 +32,11 @@ import org.apache.rocketmq.mqtt.common.internal.access.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
-import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
-import org.apache.rocketmq.mqtt.common.internal.port.HeldSends;
-import org.apache.rocketmq.mqtt.common.internal.port.LogCuts;
-import org.apache.rocketmq.mqtt.common.internal.port.Wills;
+import org.apache.rocketmq.mqtt.common.port.MessageStore;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -41,7 +48,6 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
@@ -50,16 +56,13 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMessageStore;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
-import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.LightQueues.Interest;
 import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
-import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
-import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.RouteTable.RouteListener;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
@@ -100,7 +103,6 @@ public final class FakePorts {
     public final PortControl routeAdds = new PortControl();
     public final PortControl writes = new PortControl();
 
-    public final AtomicInteger willDelays = new AtomicInteger();
     public final PortControl releases = new PortControl();
     public final PortControl claimBarriers = new PortControl();
     /** Delays the publication of wills. */
@@ -124,9 +126,7 @@ public final class FakePorts {
     /** Clients with a will that is due, and that no gateway has tried to store yet. */
     public final Set<ClientId> untriedWills = ConcurrentHashMap.newKeySet();
 
-    public volatile boolean fencesWills;
-
-    /** The clients whose wills are discarded, or due to another node. */
+    /** The clients whose wills are due to another node. */
     public final Set<ClientId> foreignWills = ConcurrentHashMap.newKeySet();
 
     /** To be replaced before a gateway is created. */
@@ -135,12 +135,8 @@ public final class FakePorts {
     /** How far the wall clock of the gateway is ahead, which makes all stored messages older. */
     public volatile long laterMillis;
 
-    public boolean keepsLateEnds;
-
     /** The changes of the latest release. */
     public volatile List<SessionChange> released = List.of();
-
-    public boolean canPark = true;
 
     public boolean isAnnouncing;
     public volatile CompletableFuture<Void> hold = CompletableFuture.completedFuture(null);
@@ -202,7 +198,7 @@ public final class FakePorts {
     }
 
     public MessageCache newCache() {
-        return new MessageCache(ports().queues(), DevicePorts.NONE.replays(), metadata, meters);
+        return new MessageCache(memory, ports().queues(), DevicePorts.NONE.replays(), metadata, meters);
     }
 
     public Ports ports() {
@@ -211,16 +207,19 @@ public final class FakePorts {
 
     /** The ports of another gateway with the same stores. */
     public Ports ports(InMemoryCluster.Member node) {
+        RetainedStore retained = new GatedRetained();
         return new Ports(
                 new GatedStore(),
                 new GatedQueues(),
                 new GatedRoutes(),
                 new GatedSessions(),
                 new GatedWills(),
-                new GatedRetained(),
+                retained,
+                new RetainedOrder(retained, Host.system()),
                 new ChangingRetries(),
                 new GatedAuthenticator(),
                 authorizer,
+                memory,
                 meters,
                 node,
                 node,
@@ -241,25 +240,7 @@ public final class FakePorts {
         }
     }
 
-    private final class GatedSessions extends PluginSessions {
-        GatedSessions() {
-            super(metadata);
-        }
-
-        @Override
-        public boolean announcesClaims() {
-            return true;
-        }
-
-        @Override
-        public boolean keepsLateEnds() {
-            return keepsLateEnds;
-        }
-
-        @Override
-        public boolean delaysWills() {
-            return true;
-        }
+    private final class GatedSessions implements SessionStore {
 
         @Override
         public CompletionStage<Void> claimsKnownToAll() {
@@ -268,13 +249,7 @@ public final class FakePorts {
 
         @Override
         public CompletionStage<Void> delayWill(Claim claim, Duration delay) {
-            willDelays.incrementAndGet();
             return writes.pass(() -> metadata.delayWill(claim, delay));
-        }
-
-        @Override
-        public boolean canPark() {
-            return canPark;
         }
 
         @Override
@@ -285,19 +260,48 @@ public final class FakePorts {
         @Override
         public CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
             return claims.pass(() -> metadata.unpark(parked, seal))
-                    .thenCompose(claimed -> claimAnswers.pass(() -> CompletableFuture.completedStage(claimed)));
-        }
-
-        @Override
-        public CompletionStage<Claimed> claim(ClientId client, boolean clean, @Nullable Will will) {
-            return claim(new ClaimRequest(client, clean, clean ? 0 : ClaimRequest.LONGEST, will, Map.of()));
+                    .thenCompose(this::answer);
         }
 
         @Override
         public CompletionStage<Claimed> claim(ClaimRequest request) {
             return claims.pass(() -> metadata.claim(request))
-                    .thenCompose(claimed -> claimAnswers.pass(() -> CompletableFuture.completedStage(claimed)));
+                    .thenCompose(this::answer);
         }
+
+    @Override
+    public CompletionStage<Answer> claim(ClaimRequest request, Person holder, long approvedEpoch, BooleanSupplier isWanted) {
+        return claims.pass(() -> metadata.claim(request, holder, approvedEpoch, isWanted)).thenCompose(this::answer);
+    }
+
+    @Override
+    public CompletionStage<Claimed> claimForOperator(ClaimRequest request) {
+        return claims.pass(() -> metadata.claimForOperator(request)).thenCompose(this::answer);
+    }
+
+        private <T> CompletionStage<T> answer(T claimed) {
+            return claimAnswers.pass(() -> CompletableFuture.completedStage(claimed));
+        }
+
+    @Override
+    public Pack newPack() {
+        return this::writeTaken;
+    }
+
+    @Override
+    public CompletionStage<Optional<List<SessionChange>>> findLateEnd(Claim fenced) {
+        return metadata.findLateEnd(fenced);
+    }
+
+    @Override
+    public boolean keepsRoutes(Collection<TopicFilter> filters) {
+        return metadata.keepsRoutes(filters);
+    }
+
+    @Override
+    public void onLoss(Runnable listener) {
+        metadata.onLoss(listener);
+    }
 
         @Override
         public CompletionStage<Void> write(Claim claim, List<SessionChange> changes) {
@@ -321,52 +325,26 @@ public final class FakePorts {
         }
     }
 
-    private final class GatedWills implements Wills {
-        @Override
-        public boolean isFencing() {
-            return fencesWills;
-        }
+    private final class GatedWills implements WillStore {
+    @Override
+    public CompletionStage<Void> discard(Claim claim) {
+        return releases.pass(() -> metadata.discard(claim));
+    }
 
-        @Override
-        public CompletionStage<Void> discard(Claim claim) {
-            if (!fencesWills) {
-                return CompletableFuture.completedStage(null);
-            }
-            return releases.pass(() -> {
-                foreignWills.add(claim.client());
-                return CompletableFuture.completedStage(null);
-            });
-        }
-
-        @Override
-        public CompletionStage<Boolean> isDueHere(Claim claim) {
-            return CompletableFuture.completedStage(!foreignWills.contains(claim.client()));
-        }
+    @Override
+    public CompletionStage<Boolean> isDueHere(Claim claim) {
+        return metadata.isDueHere(claim).thenApply(isDue -> isDue && !foreignWills.contains(claim.client()));
+    }
 
         @Override
         public CompletionStage<Void> offerToClientsNode(Claim ended) {
             return CompletableFuture.completedStage(null); // there is no other
         }
 
-        @Override
-        public CompletionStage<Void> whenNotDue(Claim ended) {
-            throw new AssertionError("these claims name no due wills");
-        }
-
-        @Override
-        public CompletionStage<Void> discardDue(Claim ended) {
-            metadata.due().stream()
-                    .filter(will -> will.claim().equals(ended))
-                    .toList()
-                    .forEach(metadata::published);
-            return CompletableFuture.completedStage(null);
-        }
-
-        @Override
-        public CompletionStage<Boolean> isDueAfterTakeover(Claim ended) {
-            return CompletableFuture.completedStage(
-                    metadata.due().stream().anyMatch(will -> will.claim().equals(ended)));
-        }
+    @Override
+    public CompletionStage<Void> whenNotDue(Claim ended) {
+        return metadata.whenNotDue(ended);
+    }
 
         @Override
         public boolean takeFirstAttempt(DueWill will) {
@@ -386,13 +364,18 @@ public final class FakePorts {
 
     private final class GatedRetained implements RetainedStore {
         @Override
-        public CompletionStage<Long> put(Message message, Origin origin) {
-            return puts.pass(() -> metadata.put(message, origin));
+        public CompletionStage<Put> put(Message message, Origin origin, @Nullable Precedence precedence) {
+            return puts.pass(() -> metadata.put(message, origin, precedence));
         }
 
+    @Override
+    public int sequenceOf(TopicName topic) {
+        return metadata.sequenceOf(topic);
+    }
+
         @Override
-        public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
-            return finds.pass(() -> metadata.find(filter, after, maxBytes))
+        public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
+            return finds.pass(() -> metadata.find(filter, after, maxBytes, asOf))
                     .thenCompose(page -> findAnswers.pass(() -> CompletableFuture.completedStage(page)));
         }
     }
@@ -409,7 +392,7 @@ public final class FakePorts {
         }
     }
 
-    private final class GatedStore implements MessageStore, HeldSends {
+    private final class GatedStore implements MessageStore {
         @Override
         public CompletionStage<Void> afterHold() {
             return hold;
@@ -419,6 +402,11 @@ public final class FakePorts {
         public boolean isAnnouncing(ClientId publisher) {
             return isAnnouncing;
         }
+
+    @Override
+    public void checkSize(Message message) {
+        store.checkSize(message);
+    }
 
         @Override
         public CompletionStage<Void> append(Message message) {
@@ -444,7 +432,7 @@ public final class FakePorts {
         }
     }
 
-    private final class GatedRoutes implements RouteTable {
+    private final class GatedRoutes extends LocalRoutes {
         @Override
         public CompletionStage<Void> add(TopicFilter filter) {
             return routeAdds.pass(() -> routes.add(filter));
@@ -486,7 +474,7 @@ public final class FakePorts {
         }
     }
 
-    private final class GatedQueues implements LightQueues, MemoryBudget.Provider, LogCuts {
+    private final class GatedQueues implements LightQueues {
         @Override
         public List<StartPoint> cuts() {
             return cuts;
@@ -495,11 +483,6 @@ public final class FakePorts {
         @Override
         public boolean refusesPulls(String broker) {
             return brokersRefusePulls;
-        }
-
-        @Override
-        public MemoryBudget memory() {
-            return memory;
         }
 
         @Override
@@ -523,8 +506,8 @@ public final class FakePorts {
         }
 
         @Override
-        public Interest resume(QueueName queue, StartPoint from, QueueListener listener, Executor executor) {
-            return store.resume(queue, from, listener, executor);
+        public Interest resume(QueueName queue, StartPoint from, Map<String, KnownEntry> known, QueueListener listener, Executor executor) {
+            return store.resume(queue, from, known, listener, executor);
         }
 
         @Override
@@ -537,6 +520,21 @@ public final class FakePorts {
             return starts.pass(() ->
                     knowsLogEnds ? store.startPoint(filter) : CompletableFuture.completedStage(StartPoint.EARLIEST));
         }
+
+    @Override
+    public CompletionStage<StartPoint> startPointBeforeRoute(TopicFilter filter) {
+        return startPoint(filter);
+    }
+
+    @Override
+    public boolean canDeliver() {
+        return store.canDeliver();
+    }
+
+    @Override
+    public boolean expectResume(QueueName queue, Map<String, KnownEntry> known) {
+        return store.expectResume(queue, known);
+    }
 
         @Override
         public CompletionStage<Void> routeAdded(TopicFilter filter) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -24,7 +26,7 @@ import org.apache.rocketmq.mqtt.common.internal.port.BrokerProbe;
 import org.apache.rocketmq.mqtt.common.internal.port.LeaseNotices;
 import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.port.TopicAdmission;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -40,11 +42,11 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.NoPeers;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Redelivery;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -121,7 +123,7 @@ public final class DataServer implements AutoCloseable {
     private final TopicDirectory topics;
     private final BrokerHealth health;
     private final BucketUse buckets;
-    private final @Nullable Boundaries boundaries;
+    private final Boundaries boundaries;
     private final QueueInspector inspector;
     private final LightQueueDispatcher dispatcher;
     private final BackendReader backend;
@@ -148,7 +150,7 @@ public final class DataServer implements AutoCloseable {
      * @param bookmarks names with {@code broker/}, {@code buckets/}, {@code feed/}, {@code layout/}, {@code queues/} and
      *     {@code topic} are reserved
      */
-    public record Metadata(RouteTable routes, Bookmarks bookmarks, RetainedStore retained, Gateways gateways) {}
+    public record Metadata(RouteTable routes, Bookmarks bookmarks, RetainedOrder retained, Gateways gateways) {}
 
     /** On the real host. */
     public DataServer(
@@ -186,20 +188,20 @@ public final class DataServer implements AutoCloseable {
         Set<String> own = new HashSet<>(reserved);
         own.add(settings.defaultParentTopic());
         SendSettings sending = settings.forSending();
-        RouteCopy runs = routes instanceof RouteCopy copy ? copy : null;
         ClusterHooks hooks = new ClusterHooks(
                 new NamespaceOwners(own, Tenants.none()),
                 this::repair,
                 this::isRouted,
                 this::confirmBoundary,
-                new TrialSends(this::trialQueue, sending.sendTimeout().toMillis(), sending.awaitSlave()));
+                new TrialSends(this::trialQueue, sending.sendTimeout().toMillis(), sending.awaitSlave()),
+                () -> gateways.nodes().allSupport(Feature.FORMAT_7));
         cluster = new Cluster(
                 host,
                 network,
                 settings.nameServers(),
                 settings.access(),
                 settings.maxFileLightQueues(),
-                runs == null ? 0 : settings.maxRocksDbLightQueues(),
+                settings.nameBudget(),
                 hooks,
                 metadata.bookmarks(),
                 scheduler,
@@ -212,17 +214,8 @@ public final class DataServer implements AutoCloseable {
                 meters);
         queues = new QueueDirectory(routes, settings.hasPrivateP2p());
         RecentBursts bursts = new RecentBursts();
-        boundaries = runs == null
-                ? null
-                : new Boundaries(
-                        cluster,
-                        bookmarks,
-                        gateways.nodes().self(),
-                        runs,
-                        settings.maxRocksDbLightQueues(),
-                        this::mayAnnounceBoundary,
-                        scheduler);
-        buckets = new BucketUse(bookmarks, gateways.nodes().self(), runs, boundaries, scheduler, host::nanos);
+        boundaries = new Boundaries(cluster, bookmarks, gateways.nodes().self(), routes, this::mayAnnounceBoundary, scheduler);
+        buckets = new BucketUse(bookmarks, gateways.nodes().self(), routes, boundaries, scheduler);
         inspector = new QueueInspector(cluster, buckets, new QueueScanner(cluster, buckets));
         QueuePlacement placement = new QueuePlacement(
                 cluster::lightQueueRoom,
@@ -328,7 +321,7 @@ public final class DataServer implements AutoCloseable {
     }
 
     private CompletionStage<Void> confirmBoundary(Broker broker) {
-        return boundaries == null ? CompletableFuture.completedStage(null) : boundaries.confirm(broker);
+        return boundaries.confirm(broker);
     }
 
     private CompletionStage<Void> whenAtSlave(Broker broker, long position, String topic) {
@@ -386,9 +379,7 @@ public final class DataServer implements AutoCloseable {
             host.await(layout.start(), START_TIMEOUT);
             startProblem = "the metadata does not return the number of light queues";
             host.await(cluster.watchLightQueues(routes, settings.dispatchTopic()), START_TIMEOUT);
-            if (boundaries != null) {
-                host.await(boundaries.load(), START_TIMEOUT);
-            }
+            host.await(boundaries.load(), START_TIMEOUT);
             buckets.beginWhen(() -> cluster.lightQueueRoom() != LightQueueRoom.AMPLE);
             startProblem = "the metadata does not return the positions up to which backend messages were read";
             host.await(
@@ -512,6 +503,11 @@ public final class DataServer implements AutoCloseable {
 
     public LightQueues queues() {
         return subscribedQueues;
+    }
+
+    /** The budget in which the queues count their messages. The sessions share it. */
+    public MemoryBudget memory() {
+        return subscribedQueues.memory();
     }
 
     /** To be called once, before {@link #start}: from then on, messages of backend services get receipts too. */
@@ -657,14 +653,9 @@ public final class DataServer implements AutoCloseable {
         return cluster.openTopics().warning();
     }
 
-    /** Sentences for each broker that is not used. */
-    public List<String> awayBrokers() {
-        return cluster.expected().stream()
-                .filter(Broker::needsAttention)
-                .flatMap(broker -> broker.problems().stream())
-                .map(BrokerProblem::text)
-                .sorted()
-                .toList();
+    /** See {@link Cluster#holdsBackNameBudget}. */
+    public boolean holdsBackNameBudget() {
+        return cluster.holdsBackNameBudget();
     }
 
     /** See {@link Cluster#forget}. */

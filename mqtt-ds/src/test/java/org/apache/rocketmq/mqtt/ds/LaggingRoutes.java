@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
+import org.apache.rocketmq.mqtt.common.internal.port.LocalRoutes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.jspecify.annotations.Nullable;
 
 /** Routes for which a test decides whether they are behind, and what the metadata answers. */
-public final class LaggingRoutes implements RouteTable, RouteCopy {
+public final class LaggingRoutes extends LocalRoutes {
 
     public volatile boolean hasAllFilters = true;
     public volatile long run = NO_RUN;
@@ -56,6 +56,11 @@ public final class LaggingRoutes implements RouteTable, RouteCopy {
     }
 
     @Override
+    public CompletionStage<Void> knownToAll() {
+        return requireLatest();
+    }
+
+    @Override
     public boolean knows(ClientId client) {
         return onlyListed == null;
     }
@@ -88,6 +93,11 @@ public final class LaggingRoutes implements RouteTable, RouteCopy {
     @Override
     public void match(TopicName topic, Consumer<TopicFilter> found) {
         known.match(topic, found);
+    }
+
+    @Override
+    public boolean mayHave(TopicFilter filter) {
+        return true;
     }
 
     @Override

@@ -81,7 +81,7 @@ final class MissingTopicsTest {
     private static void storeOnce(TestGateways.Gateway gateway, String topic, boolean isRepeated) {
         assertThat(gateway.server
                         .store()
-                        .appendOnce(DeviceMessage.of(topic, "once", Qos.EXACTLY_ONCE), topic, isRepeated))
+                        .appendOnce(DeviceMessage.of(topic, "once", Qos.EXACTLY_ONCE), topic, isRepeated, () -> true))
                 .succeedsWithin(20, SECONDS);
     }
 

@@ -112,7 +112,7 @@ final class NamespacesOfTenantsTest {
         Message message = ofDevice(acme, "\u00e9/" + level, "kept");
         ClientId client = acme.qualify(new ClientId("device"));
         publish(beta, "\u00e9/" + level, "of beta");
-        done(GATEWAY.server.store().appendOnce(message, level, false));
+        done(GATEWAY.server.store().appendOnce(message, level, false, () -> true));
         done(GATEWAY.server.retries().bury(client, message, "ignored"));
 
         String id = GATEWAY.server.archive().idOf(message.topic(), level);
@@ -430,7 +430,7 @@ final class NamespacesOfTenantsTest {
         done(Stages.all(texts.stream()
                 .map(text -> GATEWAY.server.store().append(ofDevice(unknown, level, text)))
                 .toList()));
-        done(GATEWAY.server.store().appendOnce(unheard, level, false));
+        done(GATEWAY.server.store().appendOnce(unheard, level, false, () -> true));
         publish(Tenant.DEFAULT, level, "last");
 
         expect(own, texts);
@@ -450,7 +450,7 @@ final class NamespacesOfTenantsTest {
         done(GATEWAY.server.retries().bury(client, former, "ignored"));
         await().until(() ->
                 done(inspector.waiting(letters, StartPoint.EARLIEST)).messages() == 1);
-        done(GATEWAY.server.store().appendOnce(former, level, false));
+        done(GATEWAY.server.store().appendOnce(former, level, false, () -> true));
         String id = GATEWAY.server.archive().idOf(former.topic(), level);
         long createdAt = found(id).storedAtMillis() + 1;
         assertThat(done(GATEWAYS.tenants.replace(acme, entryOf(acme, 0), null))).isTrue();

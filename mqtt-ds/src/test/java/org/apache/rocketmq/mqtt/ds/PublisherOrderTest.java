@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.util.Map;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -335,7 +336,7 @@ final class PublisherOrderTest {
         assertThat(references()).isEqualTo(10);
         CompletableFuture<SharedQueue> queue = new CompletableFuture<>();
         LightQueues.Interest interest =
-                b.server.queues().resume(b.server.queues().queueOf(filter), from, queue::complete, Runnable::run);
+                b.server.queues().resume(b.server.queues().queueOf(filter), from, Map.of(), queue::complete, Runnable::run);
         try (interest) {
             await().atMost(20, SECONDS).until(() -> done(queue).window().end() == 11);
             assertThat(done(done(queue).fetch(1, 32)).messages()).hasSize(2);

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -173,18 +174,23 @@ final class RestartTest {
         CompletableFuture<Void> subscribed = new CompletableFuture<>();
         DataServer first = server(nameServer, metadata, new RetainedStore() {
             @Override
-            public CompletionStage<Long> put(Message message, Origin origin) {
+            public CompletionStage<Put> put(Message message, Origin origin, Precedence precedence) {
                 if (!message.topic().firstLevel().equals(topic)) {
-                    return metadata.put(message, origin);
+                    return metadata.put(message, origin, precedence);
                 }
                 begun.complete(null);
                 return subscribed
-                        .thenCompose(now -> metadata.put(message, origin))
-                        .thenApply(withoutRevision -> 1L);
+                        .thenCompose(now -> metadata.put(message, origin, precedence))
+                        .thenApply(withoutRevision -> new Put(1, false));
             }
 
+    @Override
+    public int sequenceOf(TopicName name) {
+        return 0;
+    }
+
             @Override
-            public CompletionStage<Page> find(TopicFilter filter, TopicName after, int maxBytes) {
+            public CompletionStage<Page> find(TopicFilter filter, TopicName after, int maxBytes, long asOf) {
                 return metadata.find(filter, after, maxBytes);
             }
         });
@@ -606,7 +612,7 @@ final class RestartTest {
 
     private CompletableFuture<Void> appendOnce(DataServer server, int number, boolean again) {
         return server.store()
-                .appendOnce(message("once " + number), "key-" + number, again)
+                .appendOnce(message("once " + number), "key-" + number, again, () -> true)
                 .toCompletableFuture();
     }
 

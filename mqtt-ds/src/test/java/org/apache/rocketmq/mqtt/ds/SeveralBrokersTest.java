@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.rocketmq.mqtt.common.internal.port.LogCuts;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -35,6 +34,7 @@ import org.apache.rocketmq.mqtt.common.port.StoredQueues.Waiting;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.replay.ReplaySettings;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
@@ -205,7 +205,7 @@ final class SeveralBrokersTest {
                 .filteredOn(each -> each.broker().equals("broker-b"))
                 .isNotEmpty()
                 .allMatch(each -> each.message().payload().utf8().equals("1"));
-        assertThat(((LogCuts) server.queues()).cuts())
+        assertThat(server.queues().cuts())
                 .hasSize(2)
                 .allSatisfy(cut -> assertThat(cut.marks()).hasSize(2).containsKey("broker-b"));
     }
@@ -259,13 +259,13 @@ final class SeveralBrokersTest {
 
         DataServer startedMeanwhile = server(staying);
         assertNamesBrokerB(startedMeanwhile.archive().find(id));
-        assertThat(startedMeanwhile.awayBrokers()).singleElement().asString().contains("brokers forget broker-b");
+        assertThat(awayBrokers(startedMeanwhile)).singleElement().asString().contains("brokers forget broker-b");
 
         assertThat(server.forgetBroker("broker-b")).isTrue();
-        assertThat(server(staying).awayBrokers()).as("after a restart").isEmpty();
+        assertThat(awayBrokers(server(staying))).as("after a restart").isEmpty();
         await("a gateway that was not told")
                 .atMost(20, SECONDS)
-                .until(() -> startedMeanwhile.awayBrokers().isEmpty());
+                .until(() -> awayBrokers(startedMeanwhile).isEmpty());
         assertThat(get(server.archive().find(id))).isEmpty();
         assertThat(get(server.inspector().waiting(queue, from)).isComplete()).isTrue();
     }
@@ -372,11 +372,18 @@ final class SeveralBrokersTest {
     private static CompletableFuture<Void> appendOnce(
             DataServer server, String topic, String payload, String key, boolean again) {
         return server.store()
-                .appendOnce(message(topic, new ClientId("device"), payload), key, again)
+                .appendOnce(message(topic, new ClientId("device"), payload), key, again, () -> true)
                 .toCompletableFuture();
     }
 
     private static Message message(String topic, ClientId client, String payload) {
         return new Message(new TopicName(topic), Payload.ofUtf8(payload), Qos.EXACTLY_ONCE, false, client);
+    }
+
+    private static List<String> awayBrokers(DataServer server) {
+        return server.problems().stream()
+                .filter(problem -> problem.cause() == BrokerProblem.Cause.AWAY)
+                .map(BrokerProblem::text)
+                .toList();
     }
 }

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.Map;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +67,7 @@ final class SkippedBacklogTest {
         CompletableFuture<SharedQueue> opened = new CompletableFuture<>();
         CompletionStage<SharedQueue> skipping = opened.whenComplete((queue, fault) -> queue.expectSkips());
         try (LightQueues.Interest interest =
-                queues.resume(queues.queueOf(filter), from, opened::complete, Runnable::run)) {
+                queues.resume(queues.queueOf(filter), from, Map.of(), opened::complete, Runnable::run)) {
             SharedQueue queue = done(skipping);
             await().atMost(20, SECONDS).until(() -> queue.unreadFrom() == Long.MAX_VALUE);
             Unwanted unwanted =

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
@@ -60,11 +60,11 @@ final class StaleRoutesTest {
             var message = DeviceMessage.of(first + "/" + i % 7, texts.get(i), Qos.of(i % 3));
             acknowledged.add(
                     message.qos() == Qos.EXACTLY_ONCE
-                            ? stale.server.store().appendOnce(message, first + i, false)
+                            ? stale.server.store().appendOnce(message, first + i, false, () -> true)
                             : stale.server.store().append(message));
         }
         done(Stages.all(acknowledged));
-        done(stale.server.store().appendOnce(DeviceMessage.of(first + "/2", "2", Qos.EXACTLY_ONCE), first + 2, true));
+        done(stale.server.store().appendOnce(DeviceMessage.of(first + "/2", "2", Qos.EXACTLY_ONCE), first + 2, true, () -> true));
         done(publish(stale, "/p2p/" + first, "direct"));
         done(publish(stale, "/0", "last"));
 
@@ -155,8 +155,8 @@ final class StaleRoutesTest {
         assertThat(stale.server.store().appendOnce(message, first, false, untilTheRequest))
                 .failsWithin(PATIENCE);
 
-        done(current.server.store().appendOnce(message, first, true));
-        done(current.server.store().appendOnce(message, first, true));
+        done(current.server.store().appendOnce(message, first, true, () -> true));
+        done(current.server.store().appendOnce(message, first, true, () -> true));
         done(publish(stale, "/a", "last"));
 
         expect(late, List.of("once", "last"));

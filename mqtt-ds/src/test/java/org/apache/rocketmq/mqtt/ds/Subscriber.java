@@ -62,7 +62,7 @@ final class Subscriber implements AutoCloseable {
     private Subscriber(LightQueues queues, QueueName queue, StartPoint from, boolean resumed) {
         this.from = from;
         this.interest =
-                resumed ? queues.resume(queue, from, this::read, loop) : queues.watch(queue, from, this::read, loop);
+                resumed ? queues.resume(queue, from, Map.of(), this::read, loop) : queues.watch(queue, from, this::read, loop);
     }
 
     private void read(SharedQueue queue) {

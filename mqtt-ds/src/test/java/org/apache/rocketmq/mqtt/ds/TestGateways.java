@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashSet;
@@ -57,7 +59,7 @@ final class TestGateways implements AutoCloseable {
                     changes.apply(new TestSettings(SharedRocketMq.get().namesrvAddr()))
                             .build(),
                     new DataServer.Metadata(
-                            canLag ? lag : routes, metadata, metadata, new Gateways(member, member, member)),
+                            canLag ? lag : routes, metadata, new RetainedOrder(metadata, Host.system()), new Gateways(member, member, member)),
                     scheduler,
                     new PauseDetector(),
                     Tracer.NONE,

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ final class CoalescingTest {
             long before = embedded.meters.count("mqtt_meta_entries");
             List<CompletionStage<Claimed>> claims = new ArrayList<>();
             for (int i = 0; i < 1_000; i++) {
-                claims.add(embedded.metadata.sessions().claim(new ClientId("dev-" + i), true, null));
+                claims.add(embedded.metadata.sessions().claim(Claims.of(new ClientId("dev-" + i), true, null)));
             }
             claims.forEach(claim ->
                     claim.toCompletableFuture().orTimeout(20, TimeUnit.SECONDS).join());

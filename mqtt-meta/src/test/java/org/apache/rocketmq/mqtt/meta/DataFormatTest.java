@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -112,7 +113,7 @@ final class DataFormatTest {
 
     private static boolean hasSession(Metadata node) {
         return node.sessions()
-                .claim(new ClientId("device"), false, null)
+                .claim(Claims.of(new ClientId("device"), false, null))
                 .toCompletableFuture()
                 .join()
                 .isPresent();

@@ -10,9 +10,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions.Granted;
-import org.apache.rocketmq.mqtt.common.internal.port.Wills;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Granted;
+import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -62,7 +62,7 @@ final class DueWillsOfAClientTest {
     @Test
     void waitEndsWhenTheWillIsPublishedOrDiscarded() throws Exception {
         try (Metadata node = start()) {
-            Wills wills = (Wills) node.wills();
+            WillStore wills = (WillStore) node.wills();
             Granted first = claim(node, "car");
             Granted second = claim(node, "car");
             Granted third = claim(node, "car");
@@ -74,7 +74,7 @@ final class DueWillsOfAClientTest {
             done(ofFirst);
             assertThat(ofSecond).isNotDone();
 
-            done(wills.discardDue(overtakenBy(third).claim()));
+            done(wills.discard(overtakenBy(third).claim()));
             done(ofSecond);
         }
     }
@@ -88,8 +88,8 @@ final class DueWillsOfAClientTest {
     private static Granted claim(Metadata node, String id) throws Exception {
         ClientId client = new ClientId(id);
         ClaimRequest request = new ClaimRequest(client, true, 0, WILL, Map.of());
-        return (Granted) done(((Sessions) node.sessions())
-                .claim(request, new Person(client, "", "127.0.0.1"), Sessions.ANY_EPOCH, () -> true));
+        return (Granted) done(((SessionStore) node.sessions())
+                .claim(request, new Person(client, "", "127.0.0.1"), SessionStore.ANY_EPOCH, () -> true));
     }
 
     private static long epochOf(Granted granted) {

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -22,7 +23,6 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.PlannedRestartContract;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.junit.jupiter.api.Test;
@@ -52,16 +52,16 @@ final class EmbeddedPlannedRestartTest extends PlannedRestartContract {
         try (Embedded first = Embedded.start(own)) {
             SessionStore sessions = first.metadata.sessions();
             claims = all(IntStream.range(0, 1_000)
-                    .mapToObj(i -> sessions.claim(new ClientId("c" + i), i % 2 == 0, null)
+                    .mapToObj(i -> sessions.claim(Claims.of(new ClientId("c" + i), i % 2 == 0, null))
                             .thenApply(Claimed::claim)));
             all(claims.stream()
-                    .map(claim -> ((Sessions) sessions).park(claim, changesOf(claim), SEAL, Duration.ofHours(1))));
+                    .map(claim -> ((SessionStore) sessions).park(claim, changesOf(claim), SEAL, Duration.ofHours(1))));
             first.metadata.nodes().leave().toCompletableFuture().join();
         }
 
         try (Embedded second = Embedded.start(own)) {
             assertThat(claims).allMatch(claim -> second.metadata.routes().hasPeer(claim.client()));
-            Sessions parking = (Sessions) second.metadata.sessions();
+            SessionStore parking = (SessionStore) second.metadata.sessions();
             assertThat(all(claims.stream().map(claim -> parking.unpark(claim, SEAL))))
                     .allMatch(next -> next.state().equals(SessionState.EMPTY.after(changesOf(next.claim()))));
             assertThat(second.metadata
@@ -79,19 +79,19 @@ final class EmbeddedPlannedRestartTest extends PlannedRestartContract {
     @Test
     void aWaitingClaimThatIsGivenUpTakesNothingOver() throws Exception {
         SessionStore sessions = embedded.get().metadata.sessions();
-        Sessions parking = (Sessions) sessions;
+        SessionStore parking = (SessionStore) sessions;
         ClientId client = new ClientId("impatient");
         Claim parked =
-                sessions.claim(client, true, null).toCompletableFuture().join().claim();
+                sessions.claim(Claims.of(client, true, null)).toCompletableFuture().join().claim();
         parking.park(parked, List.of(), SEAL, Duration.ofHours(1))
                 .toCompletableFuture()
                 .join();
 
-        CompletionStage<Sessions.Answer> givenUp = ((Sessions) sessions)
+        CompletionStage<SessionStore.Answer> givenUp = ((SessionStore) sessions)
                 .claim(
                         new SessionStore.ClaimRequest(client, true, 0, null, Map.of()),
                         new Person(client, "", ""),
-                        Sessions.ANY_EPOCH,
+                        SessionStore.ANY_EPOCH,
                         () -> false);
 
         assertThat(givenUp)

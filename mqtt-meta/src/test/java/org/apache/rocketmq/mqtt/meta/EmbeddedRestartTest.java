@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -133,7 +134,7 @@ final class EmbeddedRestartTest {
     }
 
     private static Claimed claim(Embedded embedded) {
-        return done(embedded.metadata.sessions().claim(new ClientId("dev"), false, null));
+        return done(embedded.metadata.sessions().claim(Claims.of(new ClientId("dev"), false, null)));
     }
 
     private static void restore(MemberFiles files, Path folder) throws IOException {
@@ -299,7 +300,7 @@ final class EmbeddedRestartTest {
     /** Creates sessions one after the other, so that each has its own log entry. */
     private static void write(Metadata metadata) {
         for (int i = 0; i < 50; i++) {
-            Claimed claimed = done(metadata.sessions().claim(new ClientId("dev-" + i), false, null));
+            Claimed claimed = done(metadata.sessions().claim(Claims.of(new ClientId("dev-" + i), false, null)));
             done(metadata.sessions()
                     .write(
                             claimed.claim(),
@@ -321,7 +322,7 @@ final class EmbeddedRestartTest {
                 List<TopicFilter> found = new ArrayList<>();
                 embedded.metadata.routes().match(new TopicName("t/" + i), found::add);
                 assertThat(found).containsExactly(new TopicFilter("t/" + i));
-                Claimed claimed = done(embedded.metadata.sessions().claim(new ClientId("dev-" + i), false, null));
+                Claimed claimed = done(embedded.metadata.sessions().claim(Claims.of(new ClientId("dev-" + i), false, null)));
                 assertThat(claimed.isPresent()).isTrue();
                 if (continuesEpochs) {
                     assertThat(claimed.claim().epoch())

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -108,7 +109,7 @@ final class FailoverTest {
     }
 
     private void claim() {
-        done(node.sessions().claim(new ClientId("dev-" + clients++), true, null));
+        done(node.sessions().claim(Claims.of(new ClientId("dev-" + clients++), true, null)));
     }
 
     private void awaitAllMembers() {

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,7 +95,7 @@ final class FormerFolderTest {
         node.start(Duration.ofSeconds(60));
         assertThat(done(node.counts()).retained()).isEqualTo(3);
         for (int i = 0; i < 3; i++) {
-            assertThat(done(node.sessions().claim(new ClientId("dev-" + i), false, null))
+            assertThat(done(node.sessions().claim(Claims.of(new ClientId("dev-" + i), false, null)))
                             .isPresent())
                     .as("session " + i)
                     .isTrue();

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -25,7 +26,6 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.junit.jupiter.api.Test;
@@ -59,7 +59,7 @@ final class LargeSessionTest {
         SessionState expected = SessionState.EMPTY.after(subscribed).after(last);
         try (Embedded node = start()) {
             SessionStore sessions = node.metadata.sessions();
-            Claim claim = done(sessions.claim(hub, false, null)).claim();
+            Claim claim = done(sessions.claim(Claims.of(hub, false, null))).claim();
             done(sessions.write(claim, subscribed));
             done(sessions.release(claim, last));
         }
@@ -67,18 +67,18 @@ final class LargeSessionTest {
             SessionStore sessions = node.metadata.sessions();
             assertThat(done(node.metadata.clients().find(hub)).orElseThrow().state())
                     .isEqualTo(expected);
-            Claimed again = done(sessions.claim(hub, false, null));
+            Claimed again = done(sessions.claim(Claims.of(hub, false, null)));
             assertThat(again.state()).isEqualTo(expected);
             assertThat(routesOf(node)).isEqualTo(expected.subscriptions().size());
 
             last.add(0, new SessionChange.ExpiresAfter(0));
             done(sessions.release(again.claim(), last));
-            Claimed next = done(sessions.claim(hub, false, null));
+            Claimed next = done(sessions.claim(Claims.of(hub, false, null)));
             done(sessions.write(next.claim(), subscribed.subList(0, 300)));
 
             assertThat(next.state()).isEqualTo(SessionState.EMPTY);
             await().atMost(Duration.ofMinutes(1)).until(() -> routesOf(node) == 300);
-            assertThat(done(sessions.claim(hub, false, null)).state())
+            assertThat(done(sessions.claim(Claims.of(hub, false, null))).state())
                     .isEqualTo(SessionState.EMPTY.after(subscribed.subList(0, 300)));
         }
     }
@@ -87,8 +87,8 @@ final class LargeSessionTest {
     void aCleanSessionMovesWithItsRoutesAndLeavesNothingBehind() throws Exception {
         try (Embedded node = start()) {
             SessionStore sessions = node.metadata.sessions();
-            Sessions parking = (Sessions) sessions;
-            Claim claim = done(sessions.claim(hub, true, null)).claim();
+            SessionStore parking = (SessionStore) sessions;
+            Claim claim = done(sessions.claim(Claims.of(hub, true, null))).claim();
             for (List<SessionChange> changes : List.of(subscribed, subscribed.subList(0, 300))) {
                 done(parking.park(claim, changes, SEAL, Duration.ofMinutes(1)));
                 Claimed arrived = done(parking.unpark(claim, SEAL));

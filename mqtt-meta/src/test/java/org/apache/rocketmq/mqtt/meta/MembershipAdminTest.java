@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -447,7 +448,7 @@ final class MembershipAdminTest {
     /** Stores a session and a retained message for each number. */
     private static void store(Metadata node, int from, int to) {
         for (int i = from; i < to; i++) {
-            done(node.sessions().claim(new ClientId("dev-" + i), false, null));
+            done(node.sessions().claim(Claims.of(new ClientId("dev-" + i), false, null)));
             Message message = new Message(new TopicName("t/" + i), Payload.ofUtf8("x"), Qos.AT_LEAST_ONCE, true, null);
             done(node.retained().put(message, new Origin.Backend(1)));
         }
@@ -455,7 +456,7 @@ final class MembershipAdminTest {
 
     private static void checkSessions(Metadata node, int count) {
         for (int i = 0; i < count; i++) {
-            assertThat(done(node.sessions().claim(new ClientId("dev-" + i), false, null))
+            assertThat(done(node.sessions().claim(Claims.of(new ClientId("dev-" + i), false, null)))
                             .isPresent())
                     .as("session " + i)
                     .isTrue();

@@ -3,16 +3,16 @@ package org.apache.rocketmq.mqtt.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,7 @@ final class PackedProgressTest {
             Claim fenced = claim(store, "a");
             Claim latest = claim(store, "a");
             Claim publisher = claim(store, "b");
-            Sessions.Pack pack = ((Sessions) store).newPack();
+            SessionStore.Pack pack = ((SessionStore) store).newPack();
 
             CompletionStage<Set<Integer>> refused = pack.write(fenced, MOVED);
             CompletionStage<Set<Integer>> written = pack.write(latest, MOVED);
@@ -51,7 +51,7 @@ final class PackedProgressTest {
     }
 
     private static Claim claim(SessionStore store, String client) {
-        return done(store.claim(new ClientId(client), false, null)).claim();
+        return done(store.claim(Claims.of(new ClientId(client), false, null))).claim();
     }
 
     private static <T> T done(CompletionStage<T> stage) {

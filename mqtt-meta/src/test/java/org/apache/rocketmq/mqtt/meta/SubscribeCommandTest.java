@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +38,7 @@ final class SubscribeCommandTest {
         try (ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
                 Metadata metadata = Metadata.embedded(settings, "node-1", "", meters, scheduler)) {
             metadata.start(Embedded.PATIENCE);
-            Claim claim = done(metadata.sessions().claim(new ClientId("c"), false, null))
+            Claim claim = done(metadata.sessions().claim(Claims.of(new ClientId("c"), false, null)))
                     .claim();
             SessionChange subscribed =
                     new SessionChange.Subscribed(FILTER, Qos.AT_LEAST_ONCE, new QueueName("q"), StartPoint.EARLIEST);
@@ -49,7 +50,7 @@ final class SubscribeCommandTest {
                             .map(kind -> meters.count("mqtt_meta_commands", "kind", kind)))
                     .containsExactly(1L, 0L, 0L);
             done(metadata.sessions().write(claim, List.of(new SessionChange.Unsubscribed(FILTER, new QueueName("q")))));
-            done(metadata.sessions().claim(new ClientId("other"), true, null)); // waits for the routes
+            done(metadata.sessions().claim(Claims.of(new ClientId("other"), true, null))); // waits for the routes
             assertThat(metadata.routes().mayHave(FILTER))
                     .as("route of the node")
                     .isTrue();

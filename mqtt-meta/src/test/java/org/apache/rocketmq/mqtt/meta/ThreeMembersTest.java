@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -371,7 +372,7 @@ final class ThreeMembersTest {
         List<DueWill> told = new CopyOnWriteArrayList<>();
         living.wills().listen(told::add);
         Will will = new Will(new TopicName("will"), Payload.ofUtf8("gone"), Qos.AT_LEAST_ONCE, false);
-        done(dying.sessions().claim(new ClientId("dev-1"), true, will));
+        done(dying.sessions().claim(Claims.of(new ClientId("dev-1"), true, will)));
         done(dying.routes().add(new TopicFilter("t/+")));
         Awaitility.await().until(() -> living.routes().hasPeer(new ClientId("dev-1")));
 
@@ -434,7 +435,7 @@ final class ThreeMembersTest {
                 ClientId client = new ClientId("dev-" + clients.size());
                 clients.add(client);
                 stages.add(node.sessions()
-                        .claim(client, false, null)
+                        .claim(Claims.of(client, false, null))
                         .thenApply(claimed -> claimed.claim().epoch()));
             }
             return stages;
@@ -458,7 +459,7 @@ final class ThreeMembersTest {
                             .toList());
             clients.stream()
                     .collect(Collectors.toMap(
-                            client -> client, client -> node.sessions().claim(client, false, null)))
+                            client -> client, client -> node.sessions().claim(Claims.of(client, false, null))))
                     .forEach((client, claim) -> assertThat(done(claim).isPresent())
                             .as("session of " + client)
                             .isTrue());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -94,12 +95,13 @@ public final class GatewayParts {
             Gateways gateways = beans.gateways(metadata.nodes(), peering.peers(), metadata.duties());
             ClientLoops loops = own(beans.clientLoops(settings, host, around.network));
             Traces traces = beans.traces(metadata.nodes(), host);
+            RetainedOrder retained = beans.retainedOrder(metadata.retained(), host);
             DataServer data = own(Objects.requireNonNull(beans.dataServer(
                     settings,
                     loops,
                     metadata.routes(),
                     metadata.bookmarks(),
-                    metadata.retained(),
+                    retained,
                     gateways,
                     scheduler,
                     pauses,
@@ -118,12 +120,10 @@ public final class GatewayParts {
                     metadata.routes(),
                     metadata.sessions(),
                     metadata.wills(),
-                    metadata.retained(),
+                    retained,
                     storage.retries(),
                     authenticator,
-                    authorizer,
-                    meters,
-                    peering.peers(),
+                    authorizer, storage.memory(), meters, peering.peers(),
                     metadata.nodes(),
                     pauses,
                     beans.bans(metadata.bookmarks(), scheduler, host),
@@ -138,7 +138,7 @@ public final class GatewayParts {
                     metadata,
                     storage,
                     storage.messages(),
-                    metadata.retained(),
+                    retained,
                     metadata.bookmarks(),
                     gateways,
                     tenants,

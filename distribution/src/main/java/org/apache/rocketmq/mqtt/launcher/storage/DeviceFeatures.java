@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.storage;
 
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -28,7 +29,6 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -69,7 +69,7 @@ public final class DeviceFeatures {
             Metadata metadata,
             Storage storage,
             MessageStore store,
-            RetainedStore retained,
+            RetainedOrder retained,
 
             Bookmarks bookmarks,
             Gateways gateways,

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.storage;
 
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
 import org.apache.rocketmq.mqtt.common.internal.port.Unavailable;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.store.StoreArchive;
 import org.apache.rocketmq.mqtt.common.internal.store.StoreQueues;
 import org.apache.rocketmq.mqtt.common.internal.store.StoreRouteRequests;
@@ -37,6 +38,7 @@ public final class OwnStorage implements Storage {
     private final Storage.Parts parts;
     private final StoreWriter writer;
     private final StoreQueues queues;
+    private final MemoryBudget memory;
     private final StoreArchive archive;
     private final SystemMessages subscribers;
     private final ReceiptDesk receipts;
@@ -47,6 +49,7 @@ public final class OwnStorage implements Storage {
         boolean hasPrivateP2p = parts.settings().store().hasPrivateP2p();
         writer = new StoreWriter(store, parts.routes(), hasPrivateP2p, tracer, parts.meters(), parts.host());
         queues = new StoreQueues(store, parts.host());
+        memory = MemoryBudget.ofGateway(Runtime.getRuntime().maxMemory() / 8, parts.meters());
         archive = new StoreArchive(store);
         subscribers = new SystemMessages(parts.routes(), writer::appendTo);
         receipts = new ReceiptDesk(
@@ -78,6 +81,11 @@ public final class OwnStorage implements Storage {
     @Override
     public LightQueues queues() {
         return queues;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
     }
 
     @Override

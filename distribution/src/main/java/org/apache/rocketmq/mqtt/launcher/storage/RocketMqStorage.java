@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.storage;
 
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -54,6 +55,11 @@ public final class RocketMqStorage implements Storage {
     @Override
     public LightQueues queues() {
         return data.queues();
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return data.memory();
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.storage;
 
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +33,9 @@ public interface Storage extends AutoCloseable {
     MessageStore messages();
 
     LightQueues queues();
+
+    /** Counts the messages that {@link #queues} and the sessions keep in memory. */
+    MemoryBudget memory();
 
     RetryStore retries();
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.warmup;
 
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -104,6 +106,7 @@ public final class WarmUp {
     private static void run(CompletableFuture<Void> done) {
         MemoryRoutes routes = new MemoryRoutes();
         MemoryMetadata metadata = new MemoryMetadata();
+        RetainedOrder retained = new RetainedOrder(metadata, Host.system());
         SingleNode node = new SingleNode("warm-up");
         PauseDetector pauses = new PauseDetector();
         try (PrometheusMeters meters = new PrometheusMeters();
@@ -113,7 +116,7 @@ public final class WarmUp {
                 DataServer store = new DataServer(
                         storeSettings(rocketMq.address()),
                         new DataServer.Metadata(
-                                routes, metadata, metadata, new Gateways(node, new NoPeers(), metadata)),
+                                routes, metadata, retained, new Gateways(node, new NoPeers(), metadata)),
                         scheduler,
                         pauses,
                         Tracer.NONE,
@@ -122,7 +125,7 @@ public final class WarmUp {
             store.start(STEP_TIMEOUT);
             try (MqttServer server = new MqttServer(
                     serverSettings(),
-                    ports(store, routes, metadata, node, pauses, meters),
+                    ports(store, routes, metadata, retained, node, pauses, meters),
                     loops,
                     devices(store),
                     AutoSubscriptions.NONE)) {
@@ -170,8 +173,7 @@ public final class WarmUp {
                 true,
                 0,
                 TopicAccess.ALL,
-                ClientIdUse.NONE,
-                0);
+                ClientIdUse.NONE, NameBudget.NONE);
     }
 
     private static ConnectSettings serverSettings() {
@@ -203,8 +205,7 @@ public final class WarmUp {
     private static Ports ports(
             DataServer store,
             MemoryRoutes routes,
-            MemoryMetadata metadata,
-            SingleNode node,
+            MemoryMetadata metadata, RetainedOrder retained, SingleNode node,
             PauseDetector pauses,
             Meters meters) {
         return new Ports(
@@ -213,10 +214,10 @@ public final class WarmUp {
                 routes,
                 metadata,
                 metadata,
-                metadata,
-                store.retries(),
+                metadata, retained, store.retries(),
                 credentials -> CompletableFuture.completedStage(new Authenticator.Accepted("")),
                 RuleAuthorizer.open(null, true, meters), // with another class, the JVM would discard the compiled code
+                store.memory(),
                 meters,
                 new NoPeers(),
                 node,

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.launcher.e2e;
 import static org.apache.rocketmq.mqtt.launcher.e2e.FormerFormat5Writer.RESERVED_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
@@ -76,7 +77,7 @@ final class FormerFormat5Checks {
 
     private static SessionState stateOf(String client, Metadata metadata) {
         return metadata.sessions()
-                .claim(new ClientId(client), false, null)
+                .claim(Claims.of(new ClientId(client), false, null))
                 .toCompletableFuture()
                 .join()
                 .state();

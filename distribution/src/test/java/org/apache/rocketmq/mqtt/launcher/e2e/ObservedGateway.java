@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.e2e;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -18,14 +19,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.WholeGateway;
 import org.apache.rocketmq.mqtt.cs.net.ClientLoops;
@@ -86,7 +86,7 @@ final class ObservedGateway implements BeanPostProcessor, WholeGateway {
             arguments[3] = (BooleanSupplier) () -> permit.getAsBoolean() && stored.add((Message) arguments[0]);
         }
         Object result = ReflectionUtils.invokeMethod(method, bean, arguments);
-        if (result instanceof Sessions.Pack) {
+        if (result instanceof SessionStore.Pack) {
             return observe(result);
         }
         if (!(result instanceof CompletionStage<?> stage)) {
@@ -175,7 +175,7 @@ final class ObservedGateway implements BeanPostProcessor, WholeGateway {
     }
 
     private CompletionStage<Void> deleteSession(ClientId client) {
-        return ports().sessions().claim(client, true, null).thenCompose(claimed -> {
+        return ports().sessions().claim(Claims.of(client, true, null)).thenCompose(claimed -> {
             CompletionStage<Void> released = ports().sessions().release(claimed.claim(), List.of());
             SessionStore.DueWill will = claimed.overtaken();
             return will == null

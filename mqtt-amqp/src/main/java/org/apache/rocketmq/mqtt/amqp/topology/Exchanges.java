@@ -24,15 +24,13 @@ import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
-import org.apache.rocketmq.mqtt.common.internal.port.RouteLookup;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
-import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.jspecify.annotations.Nullable;
@@ -228,7 +226,7 @@ public final class Exchanges {
 
     /** See {@link org.apache.rocketmq.mqtt.cs.group.QueueProtocol#awaitPublishers}. */
     public CompletionStage<Void> awaitPublishers() {
-        CompletableFuture<Void> over = RouteLookup.of(routes)
+        CompletableFuture<Void> over = routes
                 .knownToAll()
                 .thenCompose(known -> Stages.all(nodes.living().stream()
                         .map(node ->
@@ -245,7 +243,7 @@ public final class Exchanges {
 
     /** A gateway that has stepped back has only messages of closed connections. */
     void abandonIfEmpty() {
-        if (LeaseRenewals.of(nodes).isEmptyRun()) {
+        if (nodes.isEmptyRun()) {
             sends.abandon();
         }
     }
@@ -267,7 +265,7 @@ public final class Exchanges {
 
     /** Whether any queue is bound to an exchange that {@link Topology#isListed}. */
     public CompletionStage<Boolean> hasListedQueue(String exchange) {
-        return RouteLookup.of(routes)
+        return routes
                 .requireLatest()
                 .thenApply(known -> router.listed().exchanges(tenant).contains(exchange));
     }
@@ -298,6 +296,6 @@ public final class Exchanges {
 
     /** Completes when the publishers of all gateways know that a deleted queue has no bindings. */
     public CompletionStage<Void> announceDeletedQueue() {
-        return RouteLookup.of(routes).knownToAll();
+        return routes.knownToAll();
     }
 }

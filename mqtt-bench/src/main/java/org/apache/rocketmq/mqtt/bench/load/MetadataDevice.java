@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.port.SessionRoutes;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
-import org.apache.rocketmq.mqtt.common.internal.port.Wills;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -112,7 +111,7 @@ final class MetadataDevice {
             filters.forEach(formerRoutes::remove);
             filters.retainAll(List.of(commands));
             DueWill will = Objects.requireNonNull(claimed.overtaken());
-            CompletionStage<?> resumed = ((Wills) next.wills())
+            CompletionStage<?> resumed = ((WillStore) next.wills())
                     .isDueHere(fenced)
                     .thenCompose(isDue -> next.wills().published(will).thenCombine(resume(claimed), (a, b) -> b));
             return former.sessions().release(fenced, List.of()).thenCompose(released -> resumed);
@@ -152,10 +151,10 @@ final class MetadataDevice {
         ClaimRequest request = new ClaimRequest(
                 client, false, ClaimRequest.LONGEST, will, Map.of(LmqNames.ofDirectQueue(client), from));
         Person login = new Person(client, user, "10.0.0.1");
-        return ((Sessions) gateway.sessions())
-                .claim(request, login, Sessions.NO_EPOCH, () -> true)
+        return ((SessionStore) gateway.sessions())
+                .claim(request, login, SessionStore.NO_EPOCH, () -> true)
                 .thenApply(answer -> {
-                    Claimed claimed = ((Sessions.Granted) answer).claimed();
+                    Claimed claimed = ((SessionStore.Granted) answer).claimed();
                     claim = claimed.claim();
                     return claimed;
                 });
@@ -166,7 +165,7 @@ final class MetadataDevice {
     }
 
     private CompletionStage<?> write(SessionChange... changes) {
-        Sessions.Pack pack = ((Sessions) gateway.sessions()).newPack();
+        SessionStore.Pack pack = ((SessionStore) gateway.sessions()).newPack();
         CompletionStage<?> written = pack.write(held(), List.of(changes));
         pack.send();
         return written;
@@ -194,7 +193,7 @@ final class MetadataDevice {
     }
 
     private RouteTable routes() {
-        return SessionRoutes.of(gateway.routes(), held());
+        return gateway.routes().ofSession(held());
     }
 
     private Claim held() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.micro;
 
+import org.apache.rocketmq.mqtt.common.port.SingleNode;
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.ReferenceCountUtil;
@@ -88,7 +90,7 @@ public class DispatchBenchmark extends MicroBenchmark {
         routes.add(FILTER);
         store = new InMemoryMessageStore(routes);
         InMemoryMetadata metadata = new InMemoryMetadata(routes);
-        MessageCache cache = new MessageCache(store, DevicePorts.NONE.replays(), metadata, new CountingMeters());
+        MessageCache cache = new MessageCache(MemoryBudget.ofGateway(Runtime.getRuntime().maxMemory() / 8, new CountingMeters()), store, DevicePorts.NONE.replays(), metadata, new CountingMeters());
         Duration never = Duration.ofHours(1);
         delivery = new EventLoopDelivery(
                 Host.system(),
@@ -100,7 +102,7 @@ public class DispatchBenchmark extends MicroBenchmark {
                         DevicePorts.NONE.replays(),
                         (client, message, outcome) -> {},
                         cache,
-                        listener -> {}),
+                        new SingleNode("bench")),
                 BacklogLimits.NONE,
                 Tracer.NONE,
                 new DeliveryMeters(Host.system(), new CountingMeters()),

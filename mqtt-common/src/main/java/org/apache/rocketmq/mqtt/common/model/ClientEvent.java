@@ -42,15 +42,9 @@ public record ClientEvent(ClientId client, long epoch, long sequence, long atMil
             subscriptions = List.copyOf(subscriptions);
         }
 
-        public Subscribed(List<Granted> subscriptions) {
-            this(subscriptions, "");
-        }
     }
 
     public record Granted(TopicFilter filter, Qos qos, SubscriptionOptions options) {
-        public Granted(TopicFilter filter, Qos qos) {
-            this(filter, qos, SubscriptionOptions.NONE);
-        }
     }
 
     /** The client ended these subscriptions with one UNSUBSCRIBE packet. The user is as in {@link Connection}. */
@@ -59,9 +53,6 @@ public record ClientEvent(ClientId client, long epoch, long sequence, long atMil
             filters = List.copyOf(filters);
         }
 
-        public Unsubscribed(List<TopicFilter> filters) {
-            this(filters, "");
-        }
     }
 
     /** RocketMQ or the metadata did not answer, or no broker has light queues: a subscription failed. Only for operators. */

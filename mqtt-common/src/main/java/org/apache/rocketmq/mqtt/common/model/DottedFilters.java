@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Filters that match topics by the words of AMQP, in which a dot separates like a slash. {@code $dotted/+/a/b/#} matches
- * {@code a.b/c}, but not the topics of {@code a/b/#} itself. They match only in their own tenant. Only queues have such filters. Not for plug-ins.
+ * {@code a.b/c}, but not the topics of {@code a/b/#} itself. They match only in their own tenant. Only queues have such filters.
  */
 public final class DottedFilters {
     private static final String FIRST_LEVEL = "$dotted";

@@ -27,8 +27,7 @@ public sealed interface SessionChange {
     record Moved(QueueName queue, String broker, long place) implements SessionChange {}
 
     /**
-     * These messages at or after the position in a queue were sent already, and no others. A store gets this change only
-     * if it {@linkplain org.apache.rocketmq.mqtt.common.port.SessionStore#storesSentAhead stores it}.
+     * These messages at or after the position in a queue were sent already, and no others. A store gets this change only.
      *
      * @param places commit log offsets of one broker, ascending
      */
@@ -48,8 +47,7 @@ public sealed interface SessionChange {
 
     /**
      * The latest known entry of a queue. It is independent of the session's position, and an outdated one only costs a
-     * request. A store gets this change only if it {@linkplain
-     * org.apache.rocketmq.mqtt.common.port.SessionStore#storesKnownEntries stores it}.
+     * request. A store gets this change only.
      */
     record SawEntry(QueueName queue, String broker, KnownEntry entry) implements SessionChange {}
 

@@ -108,7 +108,7 @@ public record SessionState(
         return ascending;
     }
 
-    /** Returns the state as earlier releases know it, which know no offsets and send messages beyond the positions again. */
+    /** Returns the state as formats before 3 have stored it, for the replay of their log entries. */
     public SessionState withoutSentAhead() {
         return sentAhead.isEmpty() && offsets.isEmpty() && knownEntries.isEmpty()
                 ? this

@@ -40,10 +40,6 @@ public final class UnreadMessages {
 
     private long readTo = -1;
 
-    public UnreadMessages() {
-        this(InstantSource.system());
-    }
-
     /** @param clock gives announced messages their time */
     public UnreadMessages(InstantSource clock) {
         this.clock = clock;

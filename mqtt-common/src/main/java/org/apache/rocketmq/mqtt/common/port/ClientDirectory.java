@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the connected clients and stored sessions of the whole cluster, for operators. Shared subscriptions also have
  * stored sessions, which are listed only for a prefix that begins with {@code $share/}. Safe for any thread; no method blocks.
- *
- * <p>Internal: it connects the modules of the gateway, and plug-ins do not need it. Its methods stay as they are; new
- * ones belong in {@code common.internal}.
  */
 public interface ClientDirectory {
 

@@ -9,9 +9,6 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 
 /**
  * Passes events of the clients of this node on to those who use them. Safe for any thread; never blocks.
- *
- * <p>Internal: it connects the modules of the gateway, and plug-ins do not need it. Its methods stay as they are; new
- * ones belong in {@code common.internal}.
  */
 public interface ClientEvents {
 

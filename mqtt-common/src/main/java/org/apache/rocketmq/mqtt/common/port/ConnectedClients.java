@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The clients that are connected to this node, for operators. Safe for any thread; no method blocks.
- *
- * <p>Internal: it connects the modules of the gateway, and plug-ins do not need it. Its methods stay as they are; new
- * ones belong in {@code common.internal}.
  */
 public interface ConnectedClients {
 
@@ -122,9 +119,6 @@ public interface ConnectedClients {
     /** @param behind an estimate of the waiting messages; -1 for a shared subscription, whose members have no messages of their own */
     record Subscribed(TopicFilter filter, Qos qos, long behind, SubscriptionOptions options) {
 
-        public Subscribed(TopicFilter filter, Qos qos, long behind) {
-            this(filter, qos, behind, SubscriptionOptions.NONE);
-        }
     }
 
     /** How much a client published in the last minute, as an average. The bytes are those of topics and payloads. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,10 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the light queues of all brokers for one gateway node. Safe for any thread; no method blocks. */
+/**
+ * Reads the light queues of all brokers for one gateway node. Safe for any thread; no method blocks. Only its nested
+ * types belong to the API for plug-ins.
+ */
 public interface LightQueues {
 
     /** The queue with the messages that match a filter. */
@@ -31,9 +35,7 @@ public interface LightQueues {
     /**
      * Whether any broker supports light queues. If not, no route may be added, because matching messages would wait.
      */
-    default boolean canDeliver() {
-        return true;
-    }
+    boolean canDeliver();
 
     /**
      * Prepares a new subscription, after its route was added. Every message that is stored after completion is in the
@@ -46,27 +48,30 @@ public interface LightQueues {
      * The first half of {@link #startPoint}, for a filter that has no route yet. Every message that was stored before
      * this call is before the returned point. {@link #routeAdded} must follow.
      */
-    default CompletionStage<StartPoint> startPointBeforeRoute(TopicFilter filter) {
-        return startPoint(filter);
-    }
+    CompletionStage<StartPoint> startPointBeforeRoute(TopicFilter filter);
 
     /** The second half of {@link #startPoint}: every message that is stored after completion is in the filter's queue. */
-    default CompletionStage<Void> routeAdded(TopicFilter filter) {
-        return startPoint(filter).thenAccept(later -> {});
-    }
+    CompletionStage<Void> routeAdded(TopicFilter filter);
 
     /** A start point without a new request, for the queue of a client that has just connected. */
     StartPoint recentPoint();
 
     /** Whether the master of a broker is away, or serves no light queues. A broker that is only slow has not failed. */
-    default boolean hasFailed(String broker) {
-        return false;
-    }
+    boolean hasFailed(String broker);
+
+    /** Whether the master of a broker answers, but has lately refused a pull from any light queue. */
+    boolean refusesPulls(String broker);
+
+    /**
+     * Tells where planned changes of brokers divide the logs. A <em>cut</em> has one log position for each broker. Messages
+     * from before the change lie before it, and all others behind it. See ADR 013.
+     *
+     * @return the oldest first. Each subscribed queue expects its messages before them. Cheap
+     */
+    List<StartPoint> cuts();
 
     /** Where {@link #watch} starts at the brokers that its start point lacks. */
-    default StartPoint firstPoint() {
-        return StartPoint.EARLIEST;
-    }
+    StartPoint firstPoint();
 
     /**
      * Asks all brokers for the ends of their logs. What they store after completion is at or after the returned point.
@@ -74,14 +79,10 @@ public interface LightQueues {
      *
      * @param sinceNanos {@link System#nanoTime} of the first call for the same purpose: late answers to it count, too
      */
-    default CompletionStage<StartPoint> currentPoint(long sinceNanos) {
-        return CompletableFuture.completedStage(recentPoint());
-    }
+    CompletionStage<StartPoint> currentPoint(long sinceNanos);
 
     /** Like {@link #currentPoint}, from the answers that have arrived. */
-    default StartPoint pointSince(long nanos) {
-        return recentPoint();
-    }
+    StartPoint pointSince(long nanos);
 
     /**
      * Subscribes to new messages of one queue on all brokers. Each call of the listener, on the executor, may announce
@@ -89,18 +90,21 @@ public interface LightQueues {
      */
     Interest watch(QueueName queue, StartPoint from, QueueListener listener, Executor executor);
 
-    /** Like {@link #watch}, but first asks the brokers for older messages. For a session that resumes. */
-    Interest resume(QueueName queue, StartPoint from, QueueListener listener, Executor executor);
+    /**
+     * Like {@link #watch}, but first asks the brokers for older messages. For a session that resumes.
+     *
+     * @param known what {@link Interest#knownEntry} has told an earlier connection, by broker. That saves requests
+     */
+    Interest resume(
+            QueueName queue, StartPoint from, Map<String, KnownEntry> known, QueueListener listener, Executor executor);
 
-    /** The same with what {@link Interest#knownEntry} has told an earlier connection, by broker. That saves requests. */
-    default Interest resume(
-            QueueName queue,
-            StartPoint from,
-            Map<String, KnownEntry> known,
-            QueueListener listener,
-            Executor executor) {
-        return resume(queue, from, listener, executor);
-    }
+    /**
+     * Lets the store prepare a {@link #resume} while its session still waits for the brokers. The resume need not follow,
+     * and gives the same result without this call.
+     *
+     * @return false if the store prepares no further queues now
+     */
+    boolean expectResume(QueueName queue, Map<String, KnownEntry> known);
 
     /** Reads one queue entry again. Empty if the broker does not have it any more. */
     CompletionStage<Optional<StoredMessage>> read(Delivery.Queued entry);

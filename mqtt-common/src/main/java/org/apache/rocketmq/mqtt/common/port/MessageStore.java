@@ -23,9 +23,7 @@ public interface MessageStore {
      *
      * @param history of the client's connection
      */
-    default CompletionStage<Void> append(Message message, PublishHistory history) {
-        return append(message);
-    }
+    CompletionStage<Void> append(Message message, PublishHistory history);
 
     /**
      * Stores a message once, even if several gateways append it repeatedly after a timeout or the failure of a node.
@@ -39,20 +37,24 @@ public interface MessageStore {
      */
     CompletionStage<Void> appendOnce(Message message, String key, boolean mayBeStored, BooleanSupplier permit);
 
-    /** Stores a message once, without a way to withdraw it. */
-    default CompletionStage<Void> appendOnce(Message message, String key, boolean mayBeStored) {
-        return appendOnce(message, key, mayBeStored, () -> true);
-    }
-
     /**
      * Checks a message before it is retained or delayed, which a later refusal could not undo. Never blocks.
      *
      * @throws GatewayException if the message is {@linkplain GatewayException#isTooLarge too large} to be stored
      */
-    default void checkSize(Message message) {}
+    void checkSize(Message message);
 
     /** Whether other gateways are still being told of stored messages, so that the publisher's next could overtake them there. */
-    default boolean isAnnouncing(ClientId publisher) {
-        return false;
+    boolean isAnnouncing(ClientId publisher);
+
+    /**
+     * The store holds all new messages while the brokers in use change: see ADR 013.
+     *
+     * @return completes when the latest hold has ended, and its messages are stored or have failed. Never fails
+     */
+    CompletionStage<Void> afterHold();
+
+    default boolean isHolding() {
+        return !afterHold().toCompletableFuture().isDone();
     }
 }

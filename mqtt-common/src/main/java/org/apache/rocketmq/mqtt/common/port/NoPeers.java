@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -30,5 +31,15 @@ public final class NoPeers implements Peers {
     @Override
     public boolean isLinked(String node) {
         return false;
+    }
+
+    @Override
+    public boolean hasStopped(String node) {
+        return false;
+    }
+
+    @Override
+    public List<String> withoutLease() {
+        return List.of();
     }
 }

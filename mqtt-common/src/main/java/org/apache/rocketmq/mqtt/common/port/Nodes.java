@@ -18,13 +18,27 @@ public interface Nodes {
         return living().stream().filter(node -> node.name().equals(name)).findFirst();
     }
 
-    /** Whether all live nodes, including this one, are known to support a feature. Cheap. Not for plug-ins. */
-    default boolean allSupport(Feature feature) {
-        return false;
-    }
+    /** Whether all live nodes, including this one, are known to support a feature. Cheap. */
+    boolean allSupport(Feature feature);
 
     /** Whether no other node can consider this one dead. Work that only one node may do requires this. */
     boolean isLeaseSure();
+
+    /**
+     * Tells when the lease of this node may have become sure again.
+     *
+     * @param listener runs on any thread after a renewal, and must not block
+     */
+    void onRenewal(Runnable listener);
+
+    /**
+     * Whether the lease may have ended while this process was suspended, and no renewal has made it sure since. The
+     * listeners of {@link #onRenewal} run when this turns false. Cheap.
+     */
+    boolean isLeaseUnchecked();
+
+    /** Whether this node has stepped back, and closed all clients by ending their lease. Their requests may still be running. */
+    boolean isEmptyRun();
 
     /**
      * Calls back once at the start and after each change of the live nodes, on one thread at a time. Must not block.

@@ -30,15 +30,11 @@ public interface Peers {
     /** Whether the node has answered in the last seconds. If not, it may still have its lease and its work. */
     boolean isLinked(String node);
 
-    /** Whether the host of a node has refused the last connection, so that its process has ended. Not for plug-ins. */
-    default boolean hasStopped(String node) {
-        return false;
-    }
+    /** Whether the host of a node has refused the last connection, so that its process has ended. */
+    boolean hasStopped(String node);
 
-    /** The nodes that have lost their lease and are still connected. Only a takeover reaches them. Not for plug-ins. */
-    default List<String> withoutLease() {
-        return List.of();
-    }
+    /** The nodes that have lost their lease and are still connected. Only a takeover reaches them. */
+    List<String> withoutLease();
 
     /** The kinds of requests. The number is part of the protocol between nodes. */
     enum Service {
@@ -48,7 +44,7 @@ public interface Peers {
         TAKEOVER(2),
         /** Connects the members of shared groups with the node that reads the group's messages. */
         GROUPS(3),
-        /** Announces new messages in light queues, some with their content. Older gateways do not know it. */
+        /** Announces new messages in light queues, some with their content. */
         MESSAGES(4),
         /** Questions and requests of operators, which any node answers for the whole cluster. */
         OPERATIONS(5),
@@ -60,23 +56,23 @@ public interface Peers {
         CLIENT_ADDRESS(10),
         /** Asks for the node's figures, which one node adds up. */
         FIGURES(11),
-        /** Asks the node that adds the figures up for the result. Older gateways do not know it. */
+        /** Asks the node that adds the figures up for the result. */
         CLUSTER_FIGURES(21),
         /** Asks whether another user may take over a clean session, whose subscriptions only this node knows. */
         SUCCESSION(22),
-        /** Asks whether the caller's lease has ended. Older gateways do not know it. */
+        /** Asks whether the caller's lease has ended. */
         LEASE(23),
-        /** Asks whether a closed connection still sends messages of QoS 2. Older gateways do not know it. */
+        /** Asks whether a closed connection still sends messages of QoS 2. */
         LAST_SENDS(24),
-        /** Asks whether a client has connected while a front held its earlier CONNECT. Older gateways do not know it. */
+        /** Asks whether a client has connected while a front held its earlier CONNECT. */
         LATER_CONNECTION(25),
-        /** Tells a takeover that the session has ended, before its answer. Older gateways do not know it. */
+        /** Tells a takeover that the session has ended, before its answer. */
         SESSION_END(26),
-        /** Waits for the AMQP messages that count on bindings. Older gateways do not know it. */
+        /** Waits for the AMQP messages that count on bindings. */
         ROUTED_SENDS(27),
-        /** Waits until the earlier retained messages of a topic are stored. Older gateways do not know it. */
+        /** Waits until the earlier retained messages of a topic are stored. */
         EARLIER_RETAINED(28),
-        /** Asks whether the node reaches a broker that the caller does not reach. Older gateways do not know it. */
+        /** Asks whether the node reaches a broker that the caller does not reach. */
         BROKER_REACH(29);
 
         private final int number;

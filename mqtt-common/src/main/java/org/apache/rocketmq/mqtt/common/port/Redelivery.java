@@ -7,9 +7,6 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 
 /**
  * Delivers a stored message to one client again, for operators. Safe for any thread; does not block.
- *
- * <p>Internal: it connects the modules of the gateway, and plug-ins do not need it. Its methods stay as they are; new
- * ones belong in {@code common.internal}.
  */
 @FunctionalInterface
 public interface Redelivery {

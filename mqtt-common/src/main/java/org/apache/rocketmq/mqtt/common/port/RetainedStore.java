@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -17,11 +18,25 @@ public interface RetainedStore {
      * topic take effect in order.
      *
      * @param origin decides whether a delayed call may still replace the current message
-     * @return the revision, which is higher than that of all messages put before, in any topic. 0 for messages of
-     *     backend services that are stored already, and if the topic has a later message. Fails with category REFUSED if a later claim has
-     *     replaced the origin's claim
+     * @param precedence null if the caller does not store the message in its order
+     * @return fails with category REFUSED if a later claim has replaced the origin's claim
      */
-    CompletionStage<Long> put(Message message, Origin origin);
+    CompletionStage<Put> put(Message message, Origin origin, @Nullable Precedence precedence);
+
+    /** For a caller that does not store the message in its order. Returns the revision. */
+    default CompletionStage<Long> put(Message message, Origin origin) {
+        return put(message, origin, null).thenApply(Put::revision);
+    }
+
+    /** Calls of {@link #put} for topics with the same number take effect in their order. */
+    int sequenceOf(TopicName topic);
+
+    /**
+     * @param revision higher than that of all messages put before, in any topic. 0 for messages of backend services that
+     *     are stored already, and if the topic has a later message
+     * @param followsOther whether the replaced message may be stored later than this one
+     */
+    record Put(long revision, boolean followsOther) {}
 
     sealed interface Origin {
 
@@ -36,9 +51,6 @@ public interface RetainedStore {
          * @param wasHeld whether the will has waited for a drain or a lease since
          */
         record OfWill(Claim claim, long endedAtMillis, boolean wasHeld) implements Origin {
-            public OfWill(Claim claim) {
-                this(claim, 0, false);
-            }
         }
 
         /**
@@ -64,16 +76,16 @@ public interface RetainedStore {
      * @param after null for the first page, then {@link Page#next} of the previous page
      * @param maxBytes weight of the messages after which a page ends; a page has at least one message if there is any
      */
-    CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes);
+    default CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
+        return find(filter, after, maxBytes, 0);
+    }
 
     /**
      * The same for a later page. For a message that was put since the first page, a store may return the one that it has replaced.
      *
      * @param asOf {@link Page#revision} of the first page; 0 for the present messages
      */
-    default CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
-        return find(filter, after, maxBytes);
-    }
+    CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf);
 
     /**
      * One page of results.
@@ -87,9 +99,5 @@ public interface RetainedStore {
             messages = List.copyOf(messages);
         }
 
-        /** For a store without revisions. Subscribers may receive a message twice, as a retained and as a new one. */
-        public Page(List<Message> messages, @Nullable TopicName next) {
-            this(messages, next, 0);
-        }
     }
 }

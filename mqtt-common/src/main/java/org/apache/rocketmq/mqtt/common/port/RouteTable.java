@@ -14,7 +14,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
  * <p>For a large fleet, the table of the gateway has only a summary. Then reads can name more filters, clients and nodes
  * than exist, but never fewer, and listeners get one filter of the same first level in place of many similar ones.
  */
-public interface RouteTable {
+public interface RouteTable extends RouteCopy {
 
     /** @return completes when every node uses the route for new messages; on failure, nothing was added */
     CompletionStage<Void> add(TopicFilter filter);
@@ -22,17 +22,23 @@ public interface RouteTable {
     void remove(TopicFilter filter);
 
     /** Like {@link #remove}, for a subscriber that will not return soon, so that the filter needs no grace time. */
-    default void removeForGood(TopicFilter filter) {
-        remove(filter);
-    }
+    void removeForGood(TopicFilter filter);
+
+    /**
+     * The table to which a session adds its routes. It may have only a part of all routes, because these can be in several
+     * logs. A route of a session often replaces another, as when it is stored or its connection moves. Other nodes see
+     * the two changes in order only if they are in one log.
+     */
+    RouteTable ofSession(SessionStore.Claim claim);
+
+    /** Completes when a route may be removed that a stored session has replaced, perhaps in another log. */
+    CompletionStage<Void> afterReplacement();
 
     /** Calls {@code found} once for each distinct filter that matches the topic. */
     void match(TopicName topic, Consumer<TopicFilter> found);
 
     /** False if no node and no stored session has the filter. */
-    default boolean mayHave(TopicFilter filter) {
-        return true;
-    }
+    boolean mayHave(TopicFilter filter);
 
     /** Whether a client is connected to any node or has a stored session, so that it can receive direct messages. */
     boolean hasPeer(ClientId client);

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import java.util.function.BooleanSupplier;
+import java.util.Collection;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,41 +30,34 @@ import org.jspecify.annotations.Nullable;
  */
 public interface SessionStore {
 
+    /** Replaces no claim of another user. */
+    long NO_EPOCH = 0;
+
+    long ANY_EPOCH = -1;
+
     /**
-     * Makes this node the owner of a client. A clean claim deletes the stored session [MQTT-3.1.2-6]. Any other claim
-     * creates a session or resumes the stored one [MQTT-3.1.2-4].
+     * Makes this node the owner of a client. A clean start deletes the stored session [MQTT-3.1.2-6]; any other claim
+     * resumes it [MQTT-3.1.2-4]. The claim stores a session if its expiry is not 0, or if it resumes one.
+     */
+    CompletionStage<Claimed> claim(ClaimRequest request);
+
+    /**
+     * Claims a client, unless a login with another user or other rules has a session or a will under its id.
      *
-     * @param will will that is due if the claim ends without {@link #release}
+     * @param approvedEpoch that of an {@link Occupied} which the holder may replace
+     * @param isWanted asked on any thread while the claim {@linkplain #park waits for a move}. It fails with
+     *     RETRY when the client has given up, because it would take over the client's next attempt at another gateway
      */
-    CompletionStage<Claimed> claim(ClientId client, boolean clean, @Nullable Will will);
+    CompletionStage<Answer> claim(ClaimRequest request, Authorizer.Person holder, long approvedEpoch, BooleanSupplier isWanted);
 
     /**
-     * Also stores the start positions of queues that the session does not read yet. If the returned state lacks them,
-     * the caller must write them.
+     * Claims a client, but makes a will of {@link #delayWill} due instead of cancelling it. Fails with RETRY, and has
+     * no effect, while the connection of the client moves.
      */
-    default CompletionStage<Claimed> claim(
-            ClientId client, boolean clean, @Nullable Will will, Map<QueueName, StartPoint> positions) {
-        return claim(client, clean, will);
-    }
+    CompletionStage<Claimed> claimForOperator(ClaimRequest request);
 
-    /**
-     * Makes this node the owner of a client, for any combination of Clean Start and session expiry in MQTT 5.0. The
-     * claim stores a session if its expiry is not 0, or if it resumes a stored session.
-     */
-    default CompletionStage<Claimed> claim(ClaimRequest request) {
-        if (request.cleanStart() && request.expirySeconds() != 0) { // for a store that knows only two kinds of claims
-            return claim(request.client(), true, null)
-                    .thenCompose(deleted -> claim(request.client(), false, request.will(), request.positions())
-                            .thenApply(created -> new Claimed(
-                                    created.claim(),
-                                    false,
-                                    created.state(),
-                                    deleted.overtaken(),
-                                    deleted.previousNode(),
-                                    deleted.fencedEpoch())));
-        }
-        return claim(request.client(), request.cleanStart(), request.will(), request.positions());
-    }
+    /** Completes when each node knows the claims that this one has got so far, or has no lease. Fails with RETRY. */
+    CompletionStage<Void> claimsKnownToAll();
 
     /** Changes the stored session atomically, after all earlier calls for the claim. Not for clean claims. */
     CompletionStage<Void> write(Claim claim, List<SessionChange> changes);
@@ -67,25 +65,12 @@ public interface SessionStore {
     /**
      * Like {@link #write}, and tells which {@link SessionChange.Taken} had no effect.
      *
-     * @return packet ids, in this session, of the messages that were not taken. A plug-in that stores sessions without
-     *     this method cannot prevent that two members of a shared group get a message of QoS 2
+     * @return packet ids, in this session, of the messages that were not taken
      */
-    default CompletionStage<Set<Integer>> writeTaken(Claim claim, List<SessionChange> changes) {
-        return write(claim, changes).thenApply(done -> Set.of());
-    }
+    CompletionStage<Set<Integer>> writeTaken(Claim claim, List<SessionChange> changes);
 
-    /**
-     * Whether the store accepts {@link SessionChange.SentAhead} and {@link SessionChange.ReachedOffset}. If not, a client
-     * can get the messages of the last moments of a connection again, and those that expire while it is away are not counted.
-     */
-    default boolean storesSentAhead() {
-        return false;
-    }
-
-    /** Whether the store accepts {@link SessionChange.SawEntry}. If not, a resume costs a pull for each used queue. */
-    default boolean storesKnownEntries() {
-        return false;
-    }
+    /** Writes the progress of many sessions as one record. */
+    Pack newPack();
 
     /**
      * Ends a claim without its will. A persistent session stays until it expires. Does nothing if a later claim exists.
@@ -105,9 +90,57 @@ public interface SessionStore {
     CompletionStage<Optional<DueWill>> end(Claim claim, List<SessionChange> last);
 
     /**
+     * The changes with which a claim has ended after a later claim had fenced it. Empty if the end has not come, or was
+     * long ago. Fails with RETRY.
+     */
+    CompletionStage<Optional<List<SessionChange>>> findLateEnd(Claim fenced);
+
+    /**
+     * Lets the will of a live claim wait at least so long after the claim has ended, also without a stored session. Any
+     * claim of the client from now until then cancels the will. May be repeated. Has no effect if the claim is fenced.
+     */
+    CompletionStage<Void> delayWill(Claim claim, Duration delay);
+
+    /**
+     * Ends a claim, but keeps its session, also a clean one, its routes and its will, while the connection moves between
+     * gateways. May be repeated after a failure with category RETRY. Fails with REFUSED, and has no effect, if the claim
+     * is fenced.
+     *
+     * <p>A claim of a parked client waits a moment for {@link #unpark}, because the moving connection may hold a
+     * DISCONNECT or acknowledgements. Then it takes the session over as if the client were connected.
+     *
+     * @param last changes to apply first; those of a clean claim apply to an empty state
+     * @param seal the digest of the ticket that may continue the session
+     * @param patience after this time the connection counts as broken
+     */
+    CompletionStage<Void> park(Claim claim, List<SessionChange> last, Payload seal, Duration patience);
+
+    /**
+     * Continues a parked claim on this node, with a new epoch, and with the will and the expiry that it had. The result
+     * has the state of a clean session too, which is then deleted: the caller must have asked for the routes of its
+     * filters. It need not wait for them.
+     *
+     * <p>Fails with REFUSED unless the claim is parked with this seal, so it succeeds once. After a failure with RETRY
+     * the claim is still parked, or it ends like that of a broken connection.
+     */
+    CompletionStage<Claimed> unpark(Claim parked, Payload seal);
+
+    /** Whether a clean session with these filters keeps their routes after {@link #unpark}. */
+    boolean keepsRoutes(Collection<TopicFilter> filters);
+
+    /**
      * Registers a callback for the loss of the lease. All claims of this node have then ended, with their wills due.
      */
     void onLoss(Runnable listener);
+
+    /** Collects writes. For one thread. */
+    interface Pack {
+
+        /** Like {@link SessionStore#writeTaken}, but it may wait for {@link #send}. */
+        CompletionStage<Set<Integer>> write(Claim claim, List<SessionChange> changes);
+
+        default void send() {}
+    }
 
     /**
      * What a client requests with CONNECT.
@@ -140,7 +173,7 @@ public interface SessionStore {
      * @param overtaken the will of an earlier claim that was not released; the new owner must publish it
      * @param previousNode another node to which the client may still be connected, and which must be told
      * @param fencedEpoch epoch of the claim that its node had not released when this one was made, so that its last changes may be
-     *     missing in the state; 0 if there was none; {@link #UNKNOWN} if the store does not tell
+     *     missing in the state; 0 if there was none
      */
     record Claimed(
             Claim claim,
@@ -150,8 +183,10 @@ public interface SessionStore {
             @Nullable String previousNode,
             long fencedEpoch) {
 
+        /** In place of the fenced epoch, in replies that the metadata has stored in formats before 3. No gateway gets it. */
         public static final long UNKNOWN = -1;
 
+        /** As the formats before 3 have it. */
         public Claimed(
                 Claim claim,
                 boolean isPresent,
@@ -160,12 +195,40 @@ public interface SessionStore {
                 @Nullable String previousNode) {
             this(claim, isPresent, state, overtaken, previousNode, UNKNOWN);
         }
+
+    }
+
+    sealed interface Answer {}
+
+    /** @param dueWills the epochs of the client's unpublished wills, at any node */
+    record Granted(Claimed claimed, List<Long> dueWills) implements Answer {
+        public Granted(Claimed claimed) {
+            this(claimed, List.of());
+        }
+    }
+
+    /**
+     * Nothing has changed.
+     *
+     * @param holder null if the session was stored without its user
+     * @param node runs the clean session, and alone knows its subscriptions; null if the state has them
+     */
+    record Occupied(
+            Claim claim,
+            Authorizer.@Nullable Person holder,
+            SessionState state,
+            @Nullable Will will,
+            @Nullable String node) implements Answer {
+
+        public Occupied with(SessionState whole) {
+            return new Occupied(claim, holder, whole, will, node);
+        }
     }
 
     /**
      * The will of a claim that ended without {@link #release}.
      *
-     * @param author whose rights decide whether it is published; null if the store does not know
+     * @param author whose rights decide whether it is published; null if the claim was stored without its user
      * @param heldSinceMillis since when a retained will has waited for a drain or a lease, in Unix milliseconds; otherwise 0
      */
     record DueWill(Claim claim, Will will, Authorizer.@Nullable Person author, long heldSinceMillis) {

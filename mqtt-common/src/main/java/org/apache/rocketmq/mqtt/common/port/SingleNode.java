@@ -41,6 +41,21 @@ public final class SingleNode implements Nodes, Duties {
     }
 
     @Override
+    public void onRenewal(Runnable listener) {
+        // the lease is never in doubt
+    }
+
+    @Override
+    public boolean isLeaseUnchecked() {
+        return false;
+    }
+
+    @Override
+    public boolean isEmptyRun() {
+        return false;
+    }
+
+    @Override
     public void listen(Runnable changed) {
         changed.run();
     }

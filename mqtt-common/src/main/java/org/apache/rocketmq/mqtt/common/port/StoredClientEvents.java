@@ -7,9 +7,6 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 
 /**
  * Finds the events that gateways have stored in RocketMQ, for operators. Safe for any thread; no method blocks.
- *
- * <p>Internal: it connects the modules of the gateway, and plug-ins do not need it. Its methods stay as they are; new
- * ones belong in {@code common.internal}.
  */
 public interface StoredClientEvents {
 

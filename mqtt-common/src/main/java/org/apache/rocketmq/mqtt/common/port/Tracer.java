@@ -7,9 +7,6 @@ import org.apache.rocketmq.mqtt.common.model.TraceStep;
 
 /**
  * Records the steps of the clients and topics that operators trace. Safe for any thread; never blocks.
- *
- * <p>Internal: it connects the modules of the gateway, and plug-ins do not need it. Its methods stay as they are; new
- * ones belong in {@code common.internal}.
  */
 public interface Tracer {
 

@@ -93,10 +93,4 @@ public final class GatewayException extends RuntimeException {
         return quota;
     }
 
-    /** @deprecated use {@link #isRemoteRefusal} */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public boolean isAnswer() {
-        return isRemoteRefusal();
-    }
 }

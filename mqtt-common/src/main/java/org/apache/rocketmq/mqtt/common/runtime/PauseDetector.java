@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread calls {@link #tick} every {@value #TICK_MILLIS} ms; a late tick reveals a pause. The other methods are
  * safe for any thread. There is one detector for each process.
  */
-@SuppressWarnings("deprecation")
-public sealed class PauseDetector permits Stalls {
+public final class PauseDetector {
 
     public static final long TICK_MILLIS = 100;
 

@@ -73,12 +73,6 @@ public final class Pem {
         return certificates;
     }
 
-    /** @deprecated use {@link #certificates(FileSnapshot, Path)} */
-    @Deprecated
-    public static List<X509Certificate> certificates(FileContents contents, Path file) {
-        return certificates(contents.snapshot(), file);
-    }
-
     /**
      * Reads the chain of a private key: its certificate first, and then each issuer. The file may have any order.
      * Certificates that are no part of the chain are left out, with a warning.
@@ -117,12 +111,6 @@ public final class Pem {
             throw notKeyOf(certificate, file);
         }
         return key;
-    }
-
-    /** @deprecated use {@link #key(FileSnapshot, Path, X509Certificate)} */
-    @Deprecated
-    public static PrivateKey key(FileContents contents, Path file, X509Certificate certificate) {
-        return key(contents.snapshot(), file, certificate);
     }
 
     private static PrivateKey key(FileSnapshot contents, Path file) {
@@ -242,10 +230,4 @@ public final class Pem {
         return new GatewayException(Category.FATAL, file + ": " + what, cause);
     }
 
-    /** @deprecated use {@link #isKeyOf} */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static boolean belong(PrivateKey key, X509Certificate certificate) {
-        return isKeyOf(key, certificate);
-    }
 }

@@ -25,16 +25,4 @@ public record TlsFiles(Path certificate, Path key, Path trust, Duration checkInt
         return new TlsFiles(certificate, key, trust, interval);
     }
 
-    /** @deprecated use {@link #checkInterval} */
-    @Deprecated
-    public Duration lookEvery() {
-        return checkInterval;
-    }
-
-    /** @deprecated use {@link #withCheckInterval} */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public TlsFiles lookedAtEvery(Duration time) {
-        return withCheckInterval(time);
-    }
 }

@@ -44,7 +44,7 @@ public abstract class InspectionContract extends StoreContract {
         QueueFollower reader = subscribe(root + "/a");
         Message message = message(root + "/a", "m");
         String id = archive().idOf(message.topic(), root);
-        join(subject.store().appendOnce(message, root, false));
+        join(subject.store().appendOnce(message, root, false, () -> true));
         eventually().until(() -> reader.count() == 1 && join(archive().find(id)).isPresent());
 
         MessageArchive.Found found = join(archive().find(id)).orElseThrow();

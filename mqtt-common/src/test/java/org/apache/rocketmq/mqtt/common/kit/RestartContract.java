@@ -24,12 +24,12 @@ public abstract class RestartContract extends StoreContract {
         join(subject.routes().add(filter));
         publish(root + "/a", "delivered");
         StartPoint from = join(subject.queues().startPoint(filter));
-        join(subject.store().appendOnce(message(root + "/a", "original"), root, false));
+        join(subject.store().appendOnce(message(root + "/a", "original"), root, false, () -> true));
 
         restart();
         subject = subject();
         QueueFollower reader = resume(subject.queues().queueOf(filter), from);
-        join(subject.store().appendOnce(message(root + "/a", "repeated"), root, true));
+        join(subject.store().appendOnce(message(root + "/a", "repeated"), root, true, () -> true));
         publish(root + "/a", "last");
 
         eventually().until(() -> reader.payloads().contains("last"));

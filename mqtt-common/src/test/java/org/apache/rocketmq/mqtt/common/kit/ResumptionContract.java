@@ -132,10 +132,10 @@ public abstract class ResumptionContract extends StoreContract {
     void storesARepeatedMessageOnce() {
         QueueFollower reader = subscribe(root + "/a");
         String key = root + " # é ".repeat(20);
-        join(subject.store().appendOnce(message(root + "/a", "once"), key, false));
-        join(subject.store().appendOnce(message(root + "/a", "once"), key, true));
-        join(subject.store().appendOnce(message(root + "/a", "once"), key, true));
-        join(subject.store().appendOnce(message(root + "/a", "another"), key + "2", true));
+        join(subject.store().appendOnce(message(root + "/a", "once"), key, false, () -> true));
+        join(subject.store().appendOnce(message(root + "/a", "once"), key, true, () -> true));
+        join(subject.store().appendOnce(message(root + "/a", "once"), key, true, () -> true));
+        join(subject.store().appendOnce(message(root + "/a", "another"), key + "2", true, () -> true));
         publish(root + "/a", "last");
         eventually().until(() -> reader.payloads().contains("last"));
         assertThat(reader.payloads()).containsExactly("once", "another", "last");

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.common.kit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.Map;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +74,7 @@ public abstract class StoreContract {
 
     final QueueFollower resume(QueueName queue, StartPoint from) {
         QueueFollower reader = new QueueFollower(from);
-        interests.add(subject.queues().resume(queue, from, reader::read, loop));
+        interests.add(subject.queues().resume(queue, from, Map.of(), reader::read, loop));
         return reader;
     }
 

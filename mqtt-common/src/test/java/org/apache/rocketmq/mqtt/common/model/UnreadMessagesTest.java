@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.common.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
@@ -15,7 +16,7 @@ final class UnreadMessagesTest {
 
     private static final long UNLIMITED = Long.MAX_VALUE;
 
-    private final UnreadMessages unread = new UnreadMessages();
+    private final UnreadMessages unread = new UnreadMessages(InstantSource.system());
 
     @BeforeEach
     void readTheFirstMessageOfTheStream() {

@@ -166,7 +166,7 @@ public abstract class ExpiryContract {
 
     /** Claims the client like MQTT 3.1.1. */
     private Claimed claim(boolean clean) {
-        return done(sessions.claim(client, clean, null));
+        return done(sessions.claim(Claims.of(client, clean, null)));
     }
 
     private Claimed claim(boolean cleanStart, long expirySeconds) {

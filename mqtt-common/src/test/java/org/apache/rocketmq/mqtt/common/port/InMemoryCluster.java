@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
@@ -47,7 +46,7 @@ public final class InMemoryCluster {
         return join(name, EnumSet.allOf(Feature.class));
     }
 
-    /** Adds a node that supports only some features. One of an earlier release supports none. */
+    /** Adds a node that supports only some features.  */
     public synchronized Member join(String name, Set<Feature> features) {
         Member member = new Member(name, features);
         members.put(name, member);
@@ -130,7 +129,7 @@ public final class InMemoryCluster {
     }
 
     /** The view of one node. */
-    public final class Member implements Nodes, Peers, Duties, LeaseRenewals {
+    public final class Member implements Nodes, Peers, Duties {
 
         private final Node node;
         private final Set<Feature> features;
@@ -195,6 +194,16 @@ public final class InMemoryCluster {
         public void onRenewal(Runnable listener) {
             renewals.add(listener);
         }
+
+    @Override
+    public boolean isLeaseUnchecked() {
+        return false;
+    }
+
+    @Override
+    public boolean isEmptyRun() {
+        return false;
+    }
 
         @Override
         public void listen(Runnable changed) {
@@ -283,6 +292,12 @@ public final class InMemoryCluster {
                 return List.copyOf(withoutLease.keySet());
             }
         }
+
+    /** The host of a killed node is silent. */
+    @Override
+    public boolean hasStopped(String node) {
+        return false;
+    }
 
         @Override
         public boolean isLinked(String to) {

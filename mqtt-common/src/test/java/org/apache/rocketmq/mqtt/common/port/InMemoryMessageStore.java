@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -68,6 +69,24 @@ public final class InMemoryMessageStore implements MessageStore, LightQueues, Re
         InMemoryBroker broker =
                 brokers.get(Math.floorMod(message.topic().value().hashCode(), brokers.size()));
         broker.append(message, queuesOf(message.topic())).forEach(this::arrived);
+        return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public CompletionStage<Void> append(Message message, PublishHistory history) {
+        return append(message);
+    }
+
+    @Override
+    public void checkSize(Message message) {}
+
+    @Override
+    public boolean isAnnouncing(ClientId publisher) {
+        return false;
+    }
+
+    @Override
+    public CompletionStage<Void> afterHold() {
         return CompletableFuture.completedStage(null);
     }
 
@@ -154,6 +173,56 @@ public final class InMemoryMessageStore implements MessageStore, LightQueues, Re
     }
 
     @Override
+    public boolean canDeliver() {
+        return true;
+    }
+
+    @Override
+    public CompletionStage<StartPoint> startPointBeforeRoute(TopicFilter filter) {
+        return startPoint(filter);
+    }
+
+    @Override
+    public CompletionStage<Void> routeAdded(TopicFilter filter) {
+        return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public boolean hasFailed(String broker) {
+        return false;
+    }
+
+    @Override
+    public boolean refusesPulls(String broker) {
+        return false;
+    }
+
+    @Override
+    public List<StartPoint> cuts() {
+        return List.of();
+    }
+
+    @Override
+    public StartPoint firstPoint() {
+        return StartPoint.EARLIEST;
+    }
+
+    @Override
+    public CompletionStage<StartPoint> currentPoint(long sinceNanos) {
+        return CompletableFuture.completedStage(recentPoint());
+    }
+
+    @Override
+    public StartPoint pointSince(long nanos) {
+        return recentPoint();
+    }
+
+    @Override
+    public boolean expectResume(QueueName queue, Map<String, KnownEntry> known) {
+        return false;
+    }
+
+    @Override
     public synchronized StartPoint recentPoint() {
         Map<String, Long> marks = new LinkedHashMap<>();
         brokers.forEach(broker -> marks.put(broker.name(), broker.commitLogEnd()));
@@ -209,7 +278,7 @@ public final class InMemoryMessageStore implements MessageStore, LightQueues, Re
     }
 
     @Override
-    public synchronized Interest resume(QueueName queue, StartPoint from, QueueListener listener, Executor executor) {
+    public synchronized Interest resume(QueueName queue, StartPoint from, Map<String, KnownEntry> known, QueueListener listener, Executor executor) {
         Interest interest = watch(queue, from, listener, executor);
         brokers.forEach(broker -> broker.find(queue).ifPresent(this::notifyListeners));
         return interest;

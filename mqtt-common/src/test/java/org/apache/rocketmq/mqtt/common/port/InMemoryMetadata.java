@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import org.apache.rocketmq.mqtt.common.model.Will;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import java.util.function.BooleanSupplier;
+import java.util.Collection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,20 +21,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
-import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -40,13 +40,10 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sessions, wills, retained messages and bookmarks in memory. Adds the routes of stored sessions to the given table.
+ * SessionStore, wills, retained messages and bookmarks in memory. Adds the routes of stored sessions to the given table.
  * Answers immediately, except for the claim of a parked client. Safe for any thread.
  */
 public final class InMemoryMetadata implements SessionStore, WillStore, RetainedStore, Bookmarks {
-
-    /** As with {@code compatibleWith=d44a9946}. */
-    public volatile boolean hasFormerFormats;
 
     private final InMemoryRoutes routes;
     private final Map<ClientId, InMemorySession> sessions = new HashMap<>();
@@ -61,6 +58,8 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
     private final List<Runnable> losses = new CopyOnWriteArrayList<>();
     private final List<Runnable> waitingClaims = new ArrayList<>();
     private final Map<ClientId, DueWill> drained = new HashMap<>();
+    private final Map<Claim, List<SessionChange>> lateEnds = new HashMap<>();
+    private final Map<Claim, CompletableFuture<Void>> awaitedWills = new HashMap<>();
     private long lastEpoch;
     private int writes;
 
@@ -68,42 +67,81 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
         this.routes = routes;
     }
 
-    @Override
+    /** See {@link Claims}. */
     public CompletionStage<Claimed> claim(ClientId client, boolean clean, @Nullable Will will) {
-        return claim(client, clean, will, Map.of());
-    }
-
-    @Override
-    public CompletionStage<Claimed> claim(
-            ClientId client, boolean clean, @Nullable Will will, Map<QueueName, StartPoint> positions) {
-        return claim(new ClaimRequest(client, clean, clean ? 0 : ClaimRequest.LONGEST, will, positions));
+        return claim(Claims.of(client, clean, will));
     }
 
     @Override
     public synchronized CompletionStage<Claimed> claim(ClaimRequest request) {
-        if (!isParked(request.client())) {
-            return claimNow(request);
+        return afterMove(request.client()).thenApply(over -> claimNow(request, null, true));
+    }
+
+    @Override
+    public synchronized CompletionStage<Answer> claim(ClaimRequest request, Person holder, long approvedEpoch, BooleanSupplier isWanted) {
+        boolean waits = isParked(request.client());
+        return afterMove(request.client()).thenApply(over -> {
+            if (waits && !isWanted.getAsBoolean()) {
+                throw new GatewayException(Category.RETRY, request.client() + " has given up");
+            }
+            InMemorySession before = sessions.get(request.client());
+            boolean isApproved = before == null || approvedEpoch == ANY_EPOCH || approvedEpoch == before.claim.epoch();
+            Occupied occupied = isApproved ? null : before.keptFrom(holder);
+            return occupied != null ? occupied : new Granted(claimNow(request, holder, true), dueEpochs(request.client()));
+        });
+    }
+
+    @Override
+    public synchronized CompletionStage<Claimed> claimForOperator(ClaimRequest request) {
+        return isParked(request.client())
+                ? CompletableFuture.failedStage(new GatewayException(Category.RETRY, request.client() + " is moving"))
+                : CompletableFuture.completedStage(claimNow(request, null, false));
+    }
+
+    @Override
+    public CompletionStage<Void> claimsKnownToAll() {
+        return CompletableFuture.completedStage(null);
+    }
+
+    private CompletionStage<Void> afterMove(ClientId client) {
+        if (!isParked(client)) {
+            return CompletableFuture.completedStage(null);
         }
         CompletableFuture<Void> waited = new CompletableFuture<>();
         waitingClaims.add(() -> waited.complete(null));
-        return waited.thenCompose(over -> claimNow(request));
+        return waited;
     }
 
-    private CompletionStage<Claimed> claimNow(ClaimRequest request) {
+    private List<Long> dueEpochs(ClientId client) {
+        return due.values().stream()
+                .map(DueWill::claim)
+                .filter(claim -> claim.client().equals(client))
+                .map(Claim::epoch)
+                .sorted()
+                .toList();
+    }
+
+    /** @param hasReturned whether the claim cancels a will that a drain has delayed */
+    private Claimed claimNow(ClaimRequest request, @Nullable Person holder, boolean hasReturned) {
         ClientId client = request.client();
         InMemorySession before = sessions.get(client);
         Claim claim = new Claim(client, ++lastEpoch);
         boolean present = before != null && !before.clean && before.expirySeconds != 0 && !request.cleanStart();
-        DueWill overtaken = null;
-        drained.remove(client);
-        if (before != null && before.will != null && !before.isDrained && !(present && before.delaysWill())) {
-            overtaken = new DueWill(before.claim, before.will);
+        DueWill delayed = drained.remove(client);
+        DueWill overtaken = hasReturned ? null : delayed;
+        if (before != null
+                && before.will != null
+                && (before.isDrained ? !hasReturned : !(present && before.delaysWill()))) {
+            overtaken = before.dueWill();
+        }
+        if (overtaken != null) {
             due.put(overtaken.key(), overtaken);
         }
         InMemorySession now = new InMemorySession(claim);
         now.expirySeconds = request.expirySeconds();
         now.clean = request.expirySeconds() == 0 && !present;
         now.will = request.will();
+        now.holder = holder == null && before != null && present ? before.holder : holder;
         if (before != null && present) {
             now.state = before.state;
         } else if (before != null) {
@@ -117,23 +155,7 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
         }
         sessions.put(client, now);
         long fenced = before == null || before.released || before.seal != null ? 0 : before.claim.epoch();
-        return CompletableFuture.completedStage(new Claimed(
-                claim,
-                present,
-                now.state,
-                overtaken,
-                previousNode(client),
-                hasFormerFormats ? Claimed.UNKNOWN : fenced));
-    }
-
-    @Override
-    public boolean storesKnownEntries() {
-        return true;
-    }
-
-    @Override
-    public boolean storesSentAhead() {
-        return !hasFormerFormats;
+        return new Claimed(claim, present, now.state, overtaken, previousNode(client), fenced);
     }
 
     private @Nullable String previousNode(ClientId client) {
@@ -172,6 +194,11 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
     }
 
     @Override
+    public Pack newPack() {
+        return this::writeTaken;
+    }
+
+    @Override
     public synchronized CompletionStage<Void> release(Claim claim, List<SessionChange> last) {
         InMemorySession entry = sessions.get(claim.client());
         if (entry != null && isLive(claim)) {
@@ -179,8 +206,22 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
             finish(entry, last);
         } else if (entry != null && entry.claim.equals(claim) && !entry.clean && entry.seal == null) {
             entry.apply(last, routes);
+        } else {
+            keepIfFenced(claim, last);
         }
         return CompletableFuture.completedStage(null);
+    }
+
+    private void keepIfFenced(Claim ended, List<SessionChange> last) {
+        InMemorySession next = sessions.get(ended.client());
+        if (next != null && next.claim.epoch() > ended.epoch() && !next.clean) {
+            lateEnds.put(ended, last);
+        }
+    }
+
+    @Override
+    public synchronized CompletionStage<Optional<List<SessionChange>>> findLateEnd(Claim fenced) {
+        return CompletableFuture.completedStage(Optional.ofNullable(lateEnds.get(fenced)));
     }
 
     private void finish(InMemorySession entry, List<SessionChange> last) {
@@ -213,41 +254,14 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
                 makeDue(entry);
             }
             finish(entry, last);
+        } else {
+            keepIfFenced(claim, last);
         }
         return CompletableFuture.completedStage(
                 due.values().stream().filter(each -> each.claim().equals(claim)).findFirst());
     }
 
-    /** These sessions with parking and delayed wills. */
-    public Sessions sessions() {
-        return new PluginSessions(this) {
-            @Override
-            public boolean canPark() {
-                return true;
-            }
-
-            @Override
-            public CompletionStage<Void> park(Claim claim, List<SessionChange> last, Payload seal, Duration patience) {
-                return InMemoryMetadata.this.park(claim, last, seal, patience);
-            }
-
-            @Override
-            public CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
-                return InMemoryMetadata.this.unpark(parked, seal);
-            }
-
-            @Override
-            public boolean delaysWills() {
-                return true;
-            }
-
-            @Override
-            public CompletionStage<Void> delayWill(Claim claim, Duration delay) {
-                return InMemoryMetadata.this.delayWill(claim, delay);
-            }
-        };
-    }
-
+    @Override
     public synchronized CompletionStage<Void> park(
             Claim claim, List<SessionChange> last, Payload seal, Duration patience) {
         InMemorySession entry = sessions.get(claim.client());
@@ -260,6 +274,12 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
         return CompletableFuture.completedStage(null);
     }
 
+    @Override
+    public boolean keepsRoutes(Collection<TopicFilter> filters) {
+        return false;
+    }
+
+    @Override
     public synchronized CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
         InMemorySession before = sessions.get(parked.client());
         if (before == null || !isParked(parked, seal)) {
@@ -269,6 +289,7 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
         now.clean = before.clean;
         now.expirySeconds = before.expirySeconds;
         now.will = before.will;
+        now.holder = before.holder;
         if (now.clean) {
             forget(before);
         } else {
@@ -309,6 +330,7 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
         }
     }
 
+    @Override
     public synchronized CompletionStage<Void> delayWill(Claim claim, Duration delay) {
         if (isLive(claim)) {
             Objects.requireNonNull(sessions.get(claim.client())).isDrained = true;
@@ -318,7 +340,7 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
 
     private void holdDrainedWill(InMemorySession entry) {
         if (entry.isDrained && entry.will != null && !entry.delaysWill()) {
-            drained.put(entry.claim.client(), new DueWill(entry.claim, entry.will));
+            drained.put(entry.claim.client(), entry.dueWill());
             entry.will = null;
         }
     }
@@ -333,7 +355,7 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
     }
 
     private DueWill makeDue(InMemorySession entry) {
-        DueWill now = new DueWill(entry.claim, Objects.requireNonNull(entry.will));
+        DueWill now = entry.dueWill();
         due.put(now.key(), now);
         entry.will = null;
         return now;
@@ -427,13 +449,72 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
     }
 
     @Override
-    public synchronized CompletionStage<Void> published(DueWill will) {
-        due.remove(will.key());
+    public CompletionStage<Void> published(DueWill will) {
+        return removeDue(will.claim());
+    }
+
+    /** It does not record attempts, so each will may have had one. */
+    @Override
+    public boolean takeFirstAttempt(DueWill will) {
+        return false;
+    }
+
+    @Override
+    public CompletionStage<Void> discard(Claim claim) {
+        synchronized (this) {
+            InMemorySession entry = sessions.get(claim.client());
+            if (entry != null && entry.claim.equals(claim)) {
+                entry.will = null;
+            }
+            drained.values().removeIf(will -> will.claim().equals(claim));
+        }
+        return removeDue(claim);
+    }
+
+    @Override
+    public synchronized CompletionStage<Boolean> isDueHere(Claim claim) {
+        return CompletableFuture.completedStage(isDue(claim));
+    }
+
+    @Override
+    public CompletionStage<Void> offerToClientsNode(Claim ended) {
+        return CompletableFuture.completedStage(null); // all wills are due to one node
+    }
+
+    @Override
+    public synchronized CompletionStage<Void> whenNotDue(Claim ended) {
+        return isDue(ended)
+                ? awaitedWills.computeIfAbsent(ended, first -> new CompletableFuture<>())
+                : CompletableFuture.completedStage(null);
+    }
+
+    private boolean isDue(Claim claim) {
+        return due.values().stream().anyMatch(each -> each.claim().equals(claim));
+    }
+
+    private CompletionStage<Void> removeDue(Claim claim) {
+        CompletableFuture<Void> awaited;
+        synchronized (this) {
+            due.values().removeIf(each -> each.claim().equals(claim));
+            awaited = awaitedWills.remove(claim);
+        }
+        if (awaited != null) {
+            awaited.complete(null);
+        }
         return CompletableFuture.completedStage(null);
     }
 
     @Override
-    public synchronized CompletionStage<Long> put(Message message, Origin origin) {
+    public CompletionStage<Put> put(Message message, Origin origin, @Nullable Precedence precedence) {
+        return putNow(message, origin).thenApply(revision -> new Put(revision, false));
+    }
+
+    @Override
+    public int sequenceOf(TopicName topic) {
+        return 0;
+    }
+
+    private synchronized CompletionStage<Long> putNow(Message message, Origin origin) {
         String topic = message.topic().value();
         long last = retainedAt.getOrDefault(topic, Long.MIN_VALUE);
         if (origin instanceof Origin.Backend backend) {
@@ -480,8 +561,7 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
 
     private boolean mayRetain(Origin origin) {
         if (origin instanceof Origin.OfWill will) {
-            return isLive(will.claim())
-                    || due.values().stream().anyMatch(each -> each.claim().equals(will.claim()));
+            return isLive(will.claim()) || isDue(will.claim());
         }
         return origin instanceof Origin.Published published && isLive(published.claim());
     }
@@ -492,7 +572,7 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
     }
 
     @Override
-    public synchronized CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
+    public synchronized CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
         List<Message> found = new ArrayList<>();
         int bytes = 0;
         for (Message message : (after == null ? retained : retained.tailMap(after.value(), false)).values()) {

@@ -7,7 +7,7 @@ final class InMemoryPlannedRestartTest extends PlannedRestartContract {
 
     @Override
     protected Subject subject() {
-        return new Subject(metadata.sessions(), routes, metadata);
+        return new Subject(metadata, routes, metadata);
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -33,7 +34,7 @@ public final class InMemoryQueue implements SharedQueue {
     private final int windowSize;
     private final Runnable onAnnounced;
     private final List<StoredMessage> log = new ArrayList<>();
-    private final UnreadMessages unread = new UnreadMessages();
+    private final UnreadMessages unread = new UnreadMessages(InstantSource.system());
     private MessageWindow window = MessageWindow.emptyAt(0);
     private long firstKept;
     private long latestAtMostOnce = -1;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import org.apache.rocketmq.mqtt.common.internal.port.LocalRoutes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 
 /** A route table that compares every filter: slow, but obviously correct. Safe for any thread. */
-public final class InMemoryRoutes implements RouteTable {
+public final class InMemoryRoutes extends LocalRoutes {
 
     private final Map<TopicFilter, Integer> filters = new HashMap<>();
     private final Map<ClientId, Integer> peers = new HashMap<>();

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Occupied;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import java.util.Objects;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -21,6 +25,10 @@ final class InMemorySession {
     @Nullable
     Will will;
 
+    /** Null if the claim has named no user. */
+    @Nullable
+    Person holder;
+
     /** Null unless the claim is parked. */
     @Nullable
     Payload seal;
@@ -34,6 +42,21 @@ final class InMemorySession {
     /** Whether the will waits until its delay or the session ends. */
     boolean delaysWill() {
         return !clean && expirySeconds != 0 && will != null && will.delaySeconds() > 0;
+    }
+
+    DueWill dueWill() {
+        return new DueWill(claim, Objects.requireNonNull(will), holder);
+    }
+
+    /** What the owner would lose if another login got the client; null if nothing. */
+    @Nullable
+    Occupied keptFrom(Person next) {
+        if (holder == null) {
+            return state.subscriptions().isEmpty() ? null : new Occupied(claim, null, state, null, null);
+        }
+        return next.user().equals(holder.user()) && next.rules().equals(holder.rules())
+                ? null
+                : new Occupied(claim, holder, state, will, clean && seal == null ? "here" : null);
     }
 
     /** Whether the session has the message of a shared group already. */

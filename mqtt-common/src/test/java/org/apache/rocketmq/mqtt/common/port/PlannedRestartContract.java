@@ -13,7 +13,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -36,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The contract of {@link Sessions#park} and {@link Sessions#delayWill}. Each test uses its own client and filter. */
+/** The contract of {@link SessionStore#park} and {@link SessionStore#delayWill}. Each test uses its own client and filter. */
 public abstract class PlannedRestartContract {
     private static final Duration LONG = Duration.ofHours(1);
     private static final Duration SHORT = Duration.ofMillis(1);
@@ -49,7 +48,7 @@ public abstract class PlannedRestartContract {
             new SessionChange.Received(7, "key"));
     private final Set<Claim> reported = ConcurrentHashMap.newKeySet();
     private SessionStore sessions;
-    private Sessions parking;
+    private SessionStore parking;
     private RouteTable routes;
 
     public record Subject(SessionStore sessions, RouteTable routes, WillStore wills) {}
@@ -64,10 +63,9 @@ public abstract class PlannedRestartContract {
     final void takeSubject() throws Exception {
         Subject subject = subject();
         sessions = subject.sessions();
-        parking = (Sessions) sessions;
+        parking = (SessionStore) sessions;
         routes = subject.routes();
         subject.wills().listen(will -> reported.add(will.claim()));
-        assertThat(parking.canPark()).isTrue();
     }
 
     @ParameterizedTest
@@ -177,7 +175,7 @@ public abstract class PlannedRestartContract {
 
     private Claim drain(Duration delay) {
         Claim claim = done(claim(0)).claim();
-        done(((Sessions) sessions).delayWill(claim, delay));
+        done(((SessionStore) sessions).delayWill(claim, delay));
         return claim;
     }
 

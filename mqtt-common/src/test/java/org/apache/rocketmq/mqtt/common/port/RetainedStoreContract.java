@@ -128,15 +128,15 @@ public abstract class RetainedStoreContract {
     @Test
     void acceptsAWillUntilItIsPublished_MQTT_3_1_2_17() {
         Claim gone = claim(will("a", "will"));
-        put("a", "will", new Origin.OfWill(gone));
+        put("a", "will", new Origin.OfWill(gone, 0, false));
         DueWill due = Objects.requireNonNull(
-                done(subject.sessions().claim(new ClientId(root), true, null)).overtaken());
-        put("a", "will again", new Origin.OfWill(gone));
+                done(subject.sessions().claim(Claims.of(new ClientId(root), true, null))).overtaken());
+        put("a", "will again", new Origin.OfWill(gone, 0, false));
         assertThat(payloads("a")).containsExactly("will again");
 
         done(subject.wills().published(due));
 
-        assertFenced(new Origin.OfWill(gone));
+        assertFenced(new Origin.OfWill(gone, 0, false));
         assertThat(payloads("a")).containsExactly("will again");
     }
 
@@ -145,7 +145,7 @@ public abstract class RetainedStoreContract {
         Claim claim = claim(will("b", "will"));
         long first = put("a", "1", new Origin.Published(claim));
         long second = put("b", "2", new Origin.Published(claim));
-        long third = put("a", "", new Origin.OfWill(claim));
+        long third = put("a", "", new Origin.OfWill(claim, 0, false));
 
         assertThat(first).isPositive();
         assertThat(second).isGreaterThan(first);
@@ -164,11 +164,11 @@ public abstract class RetainedStoreContract {
         Claim gone = claim(will("a", "offline"));
         Claim present = claim(null);
         put("a", "of another", new Origin.Published(claimOf(root + "-other")));
-        assertThat(putBy(gone, "a", "offline", new Origin.OfWill(gone))).isPositive();
+        assertThat(putBy(gone, "a", "offline", new Origin.OfWill(gone, 0, false))).isPositive();
         assertThat(payloads("a")).containsExactly("offline");
         putBy(present, "a", "online", new Origin.Published(present));
 
-        assertThat(putBy(gone, "a", "offline", new Origin.OfWill(gone))).isZero();
+        assertThat(putBy(gone, "a", "offline", new Origin.OfWill(gone, 0, false))).isZero();
 
         assertThat(payloads("a")).containsExactly("online");
     }
@@ -348,7 +348,7 @@ public abstract class RetainedStoreContract {
     }
 
     private Claim claimOf(String client) {
-        return done(subject.sessions().claim(new ClientId(client), true, null)).claim();
+        return done(subject.sessions().claim(Claims.of(new ClientId(client), true, null))).claim();
     }
 
     /** An origin that is later than all previous ones. */
@@ -357,7 +357,7 @@ public abstract class RetainedStoreContract {
     }
 
     private Claim claim(@Nullable Will will) {
-        return done(subject.sessions().claim(new ClientId(root), true, will)).claim();
+        return done(subject.sessions().claim(Claims.of(new ClientId(root), true, will))).claim();
     }
 
     private Will will(String topic, String payload) {

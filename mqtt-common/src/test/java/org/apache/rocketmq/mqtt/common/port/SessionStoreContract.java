@@ -128,7 +128,6 @@ public abstract class SessionStoreContract {
     @Test
     void keepsAKnownEntryUntilItsSubscriptionEnds() {
         KnownEntry entry = new KnownEntry(2, 7, 1L << 40);
-        assertThat(sessions.storesKnownEntries()).isTrue();
         Claim claim = claim(false).claim();
         write(claim, subscribed(topic, "q"), new SessionChange.SawEntry(QUEUE, "b", new KnownEntry(0, 0, 0)));
         write(
@@ -146,7 +145,6 @@ public abstract class SessionStoreContract {
 
     @Test
     void keepsWhatWasSentAheadUntilThePositionPassesIt() {
-        assertThat(sessions.storesSentAhead()).isTrue();
         Claim claim = claim(false).claim();
         write(claim, subscribed(topic, "q"), new SessionChange.SentAhead(QUEUE, "b", List.of(7L)));
         done(sessions.release(
@@ -214,9 +212,9 @@ public abstract class SessionStoreContract {
         Map<QueueName, StartPoint> second =
                 Map.of(QUEUE, new StartPoint(Map.of("b", 2L)), new QueueName("q2"), new StartPoint(Map.of("b", 3L)));
 
-        assertThat(done(sessions.claim(client, false, null, first)).state().positions())
+        assertThat(done(sessions.claim(Claims.of(client, false, null, first))).state().positions())
                 .isEqualTo(first);
-        assertThat(done(sessions.claim(client, false, null, second)).state().positions())
+        assertThat(done(sessions.claim(Claims.of(client, false, null, second))).state().positions())
                 .containsEntry(QUEUE, first.get(QUEUE))
                 .hasSize(2);
         assertThat(claim(false).state().positions()).hasSize(2);
@@ -384,7 +382,7 @@ public abstract class SessionStoreContract {
     void filterKeepsItsRouteWhileAnySessionUsesIt() {
         ClientId other = new ClientId(client.value() + "-other");
         Claimed mine = claim(false);
-        Claimed others = done(sessions.claim(other, false, null));
+        Claimed others = done(sessions.claim(Claims.of(other, false, null)));
         write(mine.claim(), subscribed(topic, "q1"), subscribed(topic, "q1"));
         write(others.claim(), subscribed(topic, "q1"));
         release(mine);
@@ -474,7 +472,7 @@ public abstract class SessionStoreContract {
     }
 
     private Claimed claim(boolean clean) {
-        Claimed claimed = done(sessions.claim(client, clean, null));
+        Claimed claimed = done(sessions.claim(Claims.of(client, clean, null)));
         assertThat(claimed.claim().client()).isEqualTo(client);
         assertThat(claimed.overtaken()).as("a will, where there was none").isNull();
         return claimed;

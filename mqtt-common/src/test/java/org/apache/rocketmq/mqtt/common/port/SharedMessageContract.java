@@ -35,7 +35,7 @@ public abstract class SharedMessageContract {
     }
 
     private Claimed claim(ClientId client) throws Exception {
-        return done(sessions().claim(client, false, null));
+        return done(sessions().claim(Claims.of(client, false, null)));
     }
 
     private Claim groupWithAMessage() throws Exception {

@@ -66,7 +66,7 @@ public abstract class WillStoreContract {
     @Test
     void keepsAllPropertiesOfAWill_MQTT_3_1_2_8() throws Exception {
         Will will = new Will(new TopicName("will/é"), Payload.ofUtf8("gone"), Qos.EXACTLY_ONCE, true);
-        done(subject.sessions().claim(client, true, will));
+        done(subject.sessions().claim(Claims.of(client, true, will)));
 
         subject = restarted();
         List<DueWill> reported = listen();
@@ -313,7 +313,7 @@ public abstract class WillStoreContract {
         Will will = payload == null
                 ? null
                 : new Will(new TopicName("will"), Payload.ofUtf8(payload), Qos.AT_LEAST_ONCE, false);
-        return done(subject.sessions().claim(who, clean, will));
+        return done(subject.sessions().claim(Claims.of(who, clean, will)));
     }
 
     private List<DueWill> listen() {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.LogCuts;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Delivers the messages that the subscriptions of a session have at one broker in the order of its log, which is that of
  * each publisher [MQTT-4.6.0-5]. A message waits while another queue may have an earlier one that is not read yet. One
- * behind a {@linkplain LogCuts cut} also waits for those before it at the other brokers. A failure moves topics
+ * behind a {@linkplain LightQueues#cuts cut} also waits for those before it at the other brokers. A failure moves topics
  * without a cut, so the backlogs of several brokers are merged by the times at which they were stored.
  *
  * <p>Only the earliest queue is asked for each message. The positions of the others are kept in a heap until they
@@ -103,7 +103,7 @@ final class BrokerMerge extends QueueDelivery.Merge {
         /** See {@link QueueDelivery.Merge#overlapping}. */
         List<QueueDelivery> overlappingAt(String broker, SubscriptionTerms subscription, StoredMessage message);
 
-        /** The latest of the {@link LogCuts} that is not behind a log position; null if there is none. */
+        /** The latest of the {@link LightQueues#cuts} that is not behind a log position; null if there is none. */
         @Nullable
         StartPoint cutBefore(String broker, long position);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.HashMap;
@@ -9,19 +10,15 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
-import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
-import org.apache.rocketmq.mqtt.common.internal.port.LogCuts;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
@@ -41,9 +38,8 @@ public final class EventLoopDelivery {
     final DeliverySettings settings;
     final DeliveryMeters meters;
     final LightQueues queues;
-    final LogCuts cuts;
     final RetryStore retries;
-    final Sessions sessions;
+    final SessionStore sessions;
     final Tracer tracer;
     final Replays replays;
     final ReceiptReporter.Sink receipts;
@@ -62,7 +58,7 @@ public final class EventLoopDelivery {
             Replays replays,
             ReceiptReporter.Sink receipts,
             MessageCache cache,
-            LeaseRenewals lease) {}
+            Nodes nodes) {}
 
     /** @param meters shared by all event loops */
     public EventLoopDelivery(
@@ -79,15 +75,14 @@ public final class EventLoopDelivery {
         this.settings = settings;
         this.meters = meters;
         this.queues = stores.queues;
-        this.cuts = LogCuts.of(queues);
         this.retries = stores.retries;
-        this.sessions = PluginSessions.complete(stores.sessions);
+        this.sessions = stores.sessions;
         this.replays = stores.replays;
         this.receipts = stores.receipts;
         this.cache = stores.cache;
         this.limits = limits;
         this.tracer = tracer;
-        this.scheduler = new SessionScheduler(host, executor, stores.lease);
+        this.scheduler = new SessionScheduler(host, executor, stores.nodes);
         this.ofWatches = new QueueWatch.Loop(queues, executor, tasks, scheduler, changedWatches);
     }
 

@@ -69,7 +69,7 @@ record ExpiryCheck(DeliveryContext context) {
     /** What the session has to store at the end of its connection, after its positions. */
     List<SessionChange> lastChanges(Collection<QueueSubscription> subscriptions) {
         List<SessionChange> changes = new ArrayList<>(0);
-        if (storesOffsets()) {
+        if (context.writer.isStored()) {
             subscriptions.forEach(each -> each.reachedOffsets()
                     .forEach((broker, offset) ->
                             changes.add(new SessionChange.ReachedOffset(each.queue, broker, offset))));
@@ -77,16 +77,12 @@ record ExpiryCheck(DeliveryContext context) {
         return changes;
     }
 
-    private boolean storesOffsets() {
-        return context.writer.isStored() && context.loop.sessions.storesSentAhead();
-    }
-
     /**
      * A subscription with QoS 0 gets no messages from the time when its client was away.
      * See {@code ExpiredWhileAwayTest#reportsNothingForASubscriptionWithQos0}.
      */
     private boolean isNeededFor(QueueSubscription subscription) {
-        return subscription.watch != null && storesOffsets() && subscription.granted != Qos.AT_MOST_ONCE;
+        return subscription.watch != null && context.writer.isStored() && subscription.granted != Qos.AT_MOST_ONCE;
     }
 
     private Iterable<String> brokers() {

@@ -96,9 +96,6 @@ final class OfferedMessages {
         // If something waits for the places, further offers would prolong its wait without end
         // (OfferedMessagesTest#takesNoFurtherOfferWhileSomethingWaitsForThePlaces).
         return (hold == null || (hold.check == null && hold.sent.size() < MOST))
-                // The next connection must learn that the message was sent ahead of the position
-                // (OfferedMessagesTest#declinesIfTheSessionCanStoreOnlyPositions).
-                && (!context.writer.isStored() || context.loop.sessions.storesSentAhead())
                 // The routes may have ended with the lease, so earlier messages may be unannounced
                 // (OfferedMessagesTest#declinesWhileTheLeaseIsInDoubt).
                 && !context.loop.scheduler.awaitsLease()

@@ -284,7 +284,7 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
     private boolean isReadable(String broker) {
         return context.output.takesFrom(broker)
                 && !context.loop.queues.hasFailed(broker)
-                && !context.loop.cuts.refusesPulls(broker);
+                && !context.loop.queues.refusesPulls(broker);
     }
 
     @Override
@@ -296,7 +296,7 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
 
     @Override
     public @Nullable StartPoint cutBefore(String broker, long position) {
-        List<StartPoint> cuts = context.loop.cuts.cuts();
+        List<StartPoint> cuts = context.loop.queues.cuts();
         for (int i = cuts.size() - 1; i >= 0; i--) {
             // A broker that has joined after a cut has no mark in it
             // (BrokerMergeTest#aBrokerThatHasJoinedAfterACutDoesNotWaitAtIt).
@@ -322,7 +322,7 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
         // A broker that refuses pulls does not count as failed, and would hold up all other brokers without limit
         // (OrderAcrossBrokersTest#stopsWaitingForABrokerThatRefusesPulls).
         cut.marks().forEach((other, mark) -> {
-            if (!other.equals(broker) && context.loop.cuts.refusesPulls(other) && !haveReached(other, mark)) {
+            if (!other.equals(broker) && context.loop.queues.refusesPulls(other) && !haveReached(other, mark)) {
                 // That broker may have no merge yet.
                 subscriptions.forEach(each -> each.at(other));
                 merges.stream().filter(merge -> merge.broker.equals(other)).forEach(BrokerMerge::giveUpUnreadable);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 
@@ -25,7 +25,7 @@ final class SessionScheduler implements Runnable {
 
     private final Host host;
     private final EventExecutor loop;
-    private final LeaseRenewals lease;
+    private final Nodes lease;
     /** Sessions with something to deliver, each at most once. */
     private final ArrayDeque<Session> ready = new ArrayDeque<>();
 
@@ -44,7 +44,7 @@ final class SessionScheduler implements Runnable {
         SessionOwner owner();
     }
 
-    SessionScheduler(Host host, EventExecutor loop, LeaseRenewals lease) {
+    SessionScheduler(Host host, EventExecutor loop, Nodes lease) {
         this.lease = lease;
         this.host = host;
         this.loop = loop;

@@ -373,7 +373,7 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
             return false;
         }
         KnownEntry entry = watch.interest().knownEntry(broker);
-        if (entry == null || entry.equals(knownEntries.get(broker)) || !context.loop.sessions.storesKnownEntries()) {
+        if (entry == null || entry.equals(knownEntries.get(broker))) {
             return false;
         }
         knownEntries = Ordered.with(knownEntries, broker, entry);

@@ -509,13 +509,8 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         finish(stored.toCompletableFuture(), then, FINISH_MILLIS);
     }
 
-    /**
-     * During an upgrade there is no handover: a gateway of an earlier release would neither read it, nor report which
-     * messages its members keep.
-     * See {@code RemoteGroupTest#duringAnUpgradeTheNextHolderGetsNoNewKindOfRequest}.
-     */
     private boolean handsOver() {
-        return !name.isQueue() && (remote.exist() || expected.exist()) && loop.canHandOver();
+        return !name.isQueue() && (remote.exist() || expected.exist());
     }
 
     private void finish(CompletableFuture<Void> stored, Runnable then, long millisLeft) {

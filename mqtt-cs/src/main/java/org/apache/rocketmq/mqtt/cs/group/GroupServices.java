@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import io.netty.util.concurrent.EventExecutor;
 import java.util.function.BiConsumer;
-import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
@@ -33,8 +32,4 @@ public record GroupServices(
         return executor.ticker().nanoTime();
     }
 
-    /** Whether all gateways know moves and a {@code GroupHandover}. */
-    boolean canHandOver() {
-        return PluginSessions.complete(ports.sessions()).canPark();
-    }
 }

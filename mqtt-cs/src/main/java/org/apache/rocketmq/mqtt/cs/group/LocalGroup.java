@@ -13,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -149,7 +148,7 @@ public final class LocalGroup implements SharedGroup {
                     // The requests of closed clients must not take back a queue that this gateway has just given up.
                     boolean mayTake = !found.isOpen()
                             && !mustSearchAgain
-                            && !LeaseRenewals.of(loop.ports().nodes()).isEmptyRun();
+                            && !loop.ports().nodes().isEmptyRun();
                     if (isNeeded && found.holder() == null && !mayTake) {
                         searchAfter(GroupAnswer.WAIT_MILLIS);
                         return;
@@ -188,10 +187,9 @@ public final class LocalGroup implements SharedGroup {
 
     private void lost() {
         LOG.debug("group={} lost", name);
-        // The members tell the next holder which messages they keep, so that it does not repeat them. A holder of an
-        // earlier release would not understand that request.
-        // (OtherGatewayTest#tellsTheNextHolderWhatAMemberKeepsIfAllGatewaysUnderstandThat)
-        if (connection != null && !name.isQueue() && loop.canHandOver()) {
+        // The members tell the next holder which messages they keep, so that it does not repeat them.
+        // (OtherGatewayTest#tellsTheNextHolderWhatAMemberKeeps)
+        if (connection != null && !name.isQueue()) {
             Map<GroupMember, List<GroupConnection.Notice>> unconfirmed =
                     connection.unconfirmed().stream().collect(Collectors.groupingBy(GroupConnection.Notice::member));
             members.forEach((member, each) -> each.awaitNextHolder(unconfirmed.getOrDefault(member, List.of())));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.guard;
 
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletionStage;
@@ -110,6 +111,16 @@ final class StoreLatency implements MessageStore {
     @Override
     public void checkSize(Message message) {
         store.checkSize(message);
+    }
+
+    @Override
+    public boolean isAnnouncing(ClientId publisher) {
+        return store.isAnnouncing(publisher);
+    }
+
+    @Override
+    public CompletionStage<Void> afterHold() {
+        return store.afterHold();
     }
 
     private CompletionStage<Void> timed(Message message, Supplier<CompletionStage<Void>> storing) {

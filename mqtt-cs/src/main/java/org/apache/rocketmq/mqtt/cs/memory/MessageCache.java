@@ -43,9 +43,8 @@ public final class MessageCache {
     private final Cache<Payload, Long> fingerprints =
             Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
 
-    /** @param queues their budget is used, if they have one */
-    public MessageCache(LightQueues queues, Replays replays, RetainedStore retained, Meters meters) {
-        this.budget = MemoryBudget.of(queues, meters);
+    public MessageCache(MemoryBudget budget, LightQueues queues, Replays replays, RetainedStore retained, Meters meters) {
+        this.budget = budget;
         this.queues = queues;
         this.replays = replays;
         this.retained = retained;

@@ -10,7 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.collect.SlimQueue;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.internal.state.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -141,7 +141,7 @@ final class BatchWriter implements SessionWriter {
     }
 
     /** Writes all that a crash must not undo. */
-    void commit(Sessions.Pack pack) {
+    void commit(SessionStore.Pack pack) {
         isScheduled = false;
         writeTo(pack);
     }
@@ -178,12 +178,12 @@ final class BatchWriter implements SessionWriter {
 
     /** A pack of one write still saves the store from writing the whole session. */
     private void writeNow() {
-        Sessions.Pack pack = timer.store.newPack();
+        SessionStore.Pack pack = timer.store.newPack();
         writeTo(pack);
         pack.send();
     }
 
-    private void writeTo(Sessions.Pack pack) {
+    private void writeTo(SessionStore.Pack pack) {
         // Only one write is under way, so that the changes reach the store in their order. This write follows it at
         // once. (SessionWriterTest#flushDuringAWriteFollowsItAtOnce)
         isDue = current != null || pause != null;
@@ -200,7 +200,7 @@ final class BatchWriter implements SessionWriter {
         }
         begunAtNanos = timer.loop.ticker().nanoTime();
         current = batch;
-        List<SessionChange> changes = batch.changes(timer.store.storesSentAhead());
+        List<SessionChange> changes = batch.changes();
         PortCall.call(
                 owner,
                 () -> pack.write(claim, changes),
@@ -287,7 +287,7 @@ final class BatchWriter implements SessionWriter {
             return List.of();
         }
         // The store knows whether a message was taken. If it was not, the group delivers it to another member.
-        List<SessionChange> changes = next.changes(timer.store.storesSentAhead()).stream()
+        List<SessionChange> changes = next.changes().stream()
                 .filter(change -> !(change instanceof SessionChange.Taken))
                 .toList();
         if (next.hasWaiters()) { // a stack trace is expensive

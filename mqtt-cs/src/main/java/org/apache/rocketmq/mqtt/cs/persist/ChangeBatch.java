@@ -200,19 +200,17 @@ final class ChangeBatch {
     }
 
     /**
-     * The changes to write now, with the present position in each queue.
-     *
-     * @param withSentAhead whether the store keeps the messages that were sent beyond a position. Each write has them, or
-     *     one of QoS 2 would come again after a crash as soon as it is no longer in flight [MQTT-4.3.3-1].
-     *     See {@code SessionWriterTest#eachCommitWritesWhatWasSentAhead}
+     * The changes to write now, with the present position in each queue. Each write also has the messages that were sent
+     * beyond a position, or one of QoS 2 would come again after a crash as soon as it is no longer in flight
+     * [MQTT-4.3.3-1]. See {@code SessionWriterTest#eachCommitWritesWhatWasSentAhead}
      */
-    List<SessionChange> changes(boolean withSentAhead) {
+    List<SessionChange> changes() {
         List<SessionChange> changes = new ArrayList<>(subscriptions);
         for (QueueProgress one : progress.all()) {
             if (one.sentUpTo() >= 0) {
                 changes.add(new SessionChange.Moved(one.queue(), one.broker(), one.sentUpTo()));
             }
-            List<Long> ahead = withSentAhead ? one.sentAhead() : List.of();
+            List<Long> ahead = one.sentAhead();
             if (!ahead.isEmpty()) {
                 changes.add(new SessionChange.SentAhead(one.queue(), one.broker(), ahead));
             }

@@ -9,10 +9,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
-import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
@@ -32,7 +30,7 @@ public final class CommitTimer implements Runnable {
      */
     static final int MIN_STEP = 64;
 
-    final Sessions store;
+    final SessionStore store;
     final EventExecutor loop;
     final ConnectSettings settings;
     private final long tickNanos;
@@ -46,7 +44,7 @@ public final class CommitTimer implements Runnable {
     private record Tick(long dueAtNanos, Queue<BatchWriter> writers) {}
 
     public CommitTimer(SessionStore store, EventExecutor loop, ConnectSettings settings) {
-        this.store = PluginSessions.complete(store);
+        this.store = store;
         this.loop = loop;
         this.settings = settings;
         this.tickNanos = settings.commitInterval().toNanos() / TICKS_PER_INTERVAL;
@@ -92,7 +90,7 @@ public final class CommitTimer implements Runnable {
         if (!waiting.isEmpty()) {
             runAfter(Math.min(tickNanos, waiting.element().dueAtNanos - now));
         }
-        Sessions.Pack pack = store.newPack();
+        SessionStore.Pack pack = store.newPack();
         step.forEach(writer -> writer.commit(pack));
         pack.send();
     }

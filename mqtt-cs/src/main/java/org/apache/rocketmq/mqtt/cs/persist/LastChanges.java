@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.internal.codec.PeerCodecs;
 import org.apache.rocketmq.mqtt.common.internal.codec.Union;
-import org.apache.rocketmq.mqtt.common.internal.port.HeldSends;
+import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -22,14 +22,12 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of a session that were not written when a claim ended, and their format in the answer to a takeover.
  *
- * @param epoch epoch of that claim. Only the claim that has fenced it may apply the changes. {@link Claimed#UNKNOWN}
- *     if the store does not tell that, and the node knows that the asking claim has fenced it
+ * @param epoch epoch of that claim. Only the claim that has fenced it may apply the changes.
  * @param disconnected epoch of the client's last claim whose will a DISCONNECT has discarded; 0 if there is none
  */
 public record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
@@ -45,7 +43,7 @@ public record LastChanges(long epoch, List<SessionChange> changes, long disconne
     public static final LastChanges NONE = new LastChanges(0, List.of());
 
     /**
-     * An answer in place of the changes: the old connection waits for {@link HeldSends}.
+     * An answer in place of the changes: the old connection waits for {@link MessageStore#afterHold}.
      */
     public static final Payload ASK_AGAIN = Payload.of(new byte[] {0});
 
@@ -108,7 +106,7 @@ public record LastChanges(long epoch, List<SessionChange> changes, long disconne
      * See {@code LastChangesTest#anotherClaimInheritsOnlyTheUnfinishedSends_MQTT_4_3_3_2}.
      */
     public List<SessionChange> of(long fencedEpoch) {
-        return epoch == fencedEpoch || epoch == Claimed.UNKNOWN
+        return epoch == fencedEpoch
                 ? changes
                 : changes.stream()
                         .filter(SessionField.UNFINISHED_SENDS::isPutBy)

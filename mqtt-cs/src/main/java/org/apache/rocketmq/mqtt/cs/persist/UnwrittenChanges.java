@@ -37,7 +37,7 @@ public final class UnwrittenChanges {
     public static final Comparator<Claim> BY_CLIENT_AND_EPOCH =
             Comparator.comparing((Claim claim) -> claim.client().value()).thenComparingLong(Claim::epoch);
 
-    private final ConcurrentNavigableMap<Claim, Last> byClaim = new ConcurrentSkipListMap<>(BY_CLIENT_AND_EPOCH);
+    private final ConcurrentNavigableMap<Claim, CompletableFuture<List<SessionChange>>> byClaim = new ConcurrentSkipListMap<>(BY_CLIENT_AND_EPOCH);
 
     /** Completes when the claims that this node has requested for a client so far are answered. */
     private final Map<ClientId, CompletableFuture<Void>> requested = new ConcurrentHashMap<>();
@@ -50,29 +50,12 @@ public final class UnwrittenChanges {
 
     private record Kept(Claim claim, long bytes) {}
 
-    private static final class Last {
-        final CompletableFuture<List<SessionChange>> changes = new CompletableFuture<>();
-        volatile boolean hasEnded;
-
-        /** Whether another node has claimed the client since. */
-        volatile boolean isFollowedElsewhere;
-
-        /** Whether this node has requested a claim after this one was over, or has ended a later one. */
-        volatile boolean isFollowedHere;
-    }
-
     public UnwrittenChanges(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
     /** A claim is requested. The caller completes the result after {@link #claimed}, or after a failure. */
     public CompletableFuture<Void> claimRequested(ClientId client, boolean cleanStart) {
-        Map.Entry<Claim, Last> last = entryBefore(new Claim(client, Long.MAX_VALUE));
-        // The new claim cannot fence a claim that is over, so it must not apply that claim's end of the session.
-        // (EndedSessionTest#keepsASessionThatBeganElsewhereAfterTheEnd)
-        if (last != null && (last.getValue().hasEnded || last.getValue().isFollowedElsewhere)) {
-            last.getValue().isFollowedHere = true;
-        }
         CompletableFuture<Void> answered = new CompletableFuture<>();
         if (cleanStart) {
             return answered; // it has no changes to pass on, so no question waits for it
@@ -84,48 +67,25 @@ public final class UnwrittenChanges {
 
     /** This node has the claim of a stored session. {@link #closed} and {@link #ended} must follow. */
     public void claimed(Claim claim) {
-        byClaim.put(claim, new Last());
-    }
-
-    public void claimedElsewhere(ClientId client) {
-        Map.Entry<Claim, Last> last = entryBefore(new Claim(client, Long.MAX_VALUE));
-        if (last != null) {
-            last.getValue().isFollowedElsewhere = true;
-        }
-    }
-
-    /**
-     * For a store that does not tell which claim a later one has fenced.
-     *
-     * @param isHere whether the later claim is of this node
-     * @return false if another claim may have come between the two
-     */
-    public boolean isDirectlyFollowed(Claim earlier, boolean isHere) {
-        Last last = byClaim.get(earlier);
-        return last != null && !last.isFollowedHere && !(isHere && last.isFollowedElsewhere);
+        byClaim.put(claim, new CompletableFuture<>());
     }
 
     /** The session of a claim has stopped changing. Ignores claims without a stored session, like {@link #ended}. */
     public void closed(Claim claim, List<SessionChange> unwritten) {
-        Last last = byClaim.get(claim);
+        CompletableFuture<List<SessionChange>> last = byClaim.get(claim);
         if (last != null) {
-            last.changes.complete(unwritten);
+            last.complete(unwritten);
         }
     }
 
     /** The claim has ended in the metadata, with its changes or through a later claim. */
     public void ended(Claim claim) {
         closed(claim, List.of()); // if it has failed before that, the next claim must not wait forever
-        Last last = byClaim.get(claim);
+        CompletableFuture<List<SessionChange>> last = byClaim.get(claim);
         if (last == null) {
             return;
         }
-        last.hasEnded = true;
-        Map.Entry<Claim, Last> earlier = entryBefore(claim);
-        if (earlier != null) {
-            earlier.getValue().isFollowedHere = true;
-        }
-        List<SessionChange> changes = last.changes.getNow(List.of());
+        List<SessionChange> changes = last.getNow(List.of());
         if (changes.isEmpty()) {
             byClaim.remove(claim);
             return;
@@ -167,16 +127,15 @@ public final class UnwrittenChanges {
      * client would wait. See {@code UnwrittenChangesTest#tellsTheKnownChangesWhileAClaimHasNoAnswer}.
      */
     public CompletionStage<LastChanges> knownBefore(Claim later) {
-        Map.Entry<Claim, Last> last = entryBefore(later);
+        Map.Entry<Claim, CompletableFuture<List<SessionChange>>> last = entryBefore(later);
         return last == null
                 ? CompletableFuture.completedStage(LastChanges.NONE)
                 : last.getValue()
-                        .changes
                         .thenApply(changes -> new LastChanges(last.getKey().epoch(), changes));
     }
 
-    private Map.@Nullable Entry<Claim, Last> entryBefore(Claim later) {
-        Map.Entry<Claim, Last> last = byClaim.lowerEntry(later);
+    private Map.@Nullable Entry<Claim, CompletableFuture<List<SessionChange>>> entryBefore(Claim later) {
+        Map.Entry<Claim, CompletableFuture<List<SessionChange>>> last = byClaim.lowerEntry(later);
         return last != null && last.getKey().client().equals(later.client()) ? last : null;
     }
 }

@@ -12,7 +12,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.common.internal.port.RouteLookup;
 import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
 import org.apache.rocketmq.mqtt.common.internal.queue.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
@@ -265,7 +264,7 @@ public final class QueueRequests implements GroupRules {
     private CompletionStage<QueueAnswer> follow(List<Binding> ways, boolean isAwaited) {
         return paused(() -> session.follow(ways))
                 .thenCompose(stored -> isAwaited
-                        ? RouteLookup.of(session.loop.ports().routes()).knownToAll()
+                        ? session.loop.ports().routes().knownToAll()
                         : CompletableFuture.<Void>completedStage(null))
                 .thenComposeAsync(known -> isClosed ? QueueAnswer.again() : uncounted(Result.DONE), session.executor());
     }

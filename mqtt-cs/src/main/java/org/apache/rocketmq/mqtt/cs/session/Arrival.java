@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.internal.access.BanRules;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.port.SessionRoutes;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -104,11 +103,11 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
         String client = ticket.claim().client().value();
         // Without the metadata, the request for the claim would use up the time of the move. The front can try another
         // gateway. (MoveObstaclesTest#aGatewayWithoutASureLeaseGivesTheTicketBack)
-        if (!node.sessions().canPark() || !node.ports().nodes().isLeaseSure()) {
+        if (!node.ports().nodes().isLeaseSure()) {
             decline(client, "the metadata is not available");
             return;
         }
-        routes = SessionRoutes.of(routes, ticket.claim());
+        routes = routes.ofSession(ticket.claim());
         for (TopicFilter filter : ticket.routes()) {
             PortCall.call(
                     owner,

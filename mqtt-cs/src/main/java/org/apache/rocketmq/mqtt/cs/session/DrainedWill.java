@@ -4,10 +4,8 @@ package org.apache.rocketmq.mqtt.cs.session;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -39,21 +37,17 @@ final class DrainedWill {
     }
 
     /**
-     * @param isDiscarded whether a DISCONNECT has come meanwhile. With earlier formats, a discarded will has an endless
-     *     delay, which a repeated request would shorten. See {@code DrainedWillTest#aDiscardedWillGetsNoNewDelay}
      * @param close runs later on the event loop, when the connection need not wait any longer
      * @return null if wills are not delayed
      */
     static @Nullable DrainedWill delay(
-            NodeServices node, EventExecutor loop, Claim claim, BooleanSupplier isDiscarded, Runnable close) {
+            NodeServices node, EventExecutor loop, Claim claim, Runnable close) {
         Duration delay = node.settings().restarts().willDelay();
-        if (delay.isZero() || !node.sessions().delaysWills()) {
+        if (delay.isZero()) {
             return null;
         }
         DrainedWill will = new DrainedWill(Retry.on(loop, PAUSES)
-                .run(failures -> isDiscarded.getAsBoolean()
-                        ? CompletableFuture.<Void>completedStage(null)
-                        : node.sessions().delayWill(claim, delay))
+                .run(failures -> node.sessions().delayWill(claim, delay))
                 .exceptionally(fault -> {
                     LOG.warn("client={} its will is not delayed", claim.client(), fault);
                     return null;

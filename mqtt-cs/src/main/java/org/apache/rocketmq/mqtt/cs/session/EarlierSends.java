@@ -9,12 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
-import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.PeerService;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -47,13 +46,13 @@ final class EarlierSends {
 
     private final Peers peers;
     private final Nodes nodes;
-    private final Sessions sessions;
+    private final SessionStore sessions;
     private final ConnectionRegistry registry;
 
     EarlierSends(Ports ports, ConnectionRegistry registry) {
         this.peers = ports.peers();
         this.nodes = ports.nodes();
-        this.sessions = PluginSessions.complete(ports.sessions());
+        this.sessions = ports.sessions();
         this.registry = registry;
         IS_SENDING.serve(peers, (node, claim) -> CompletableFuture.completedStage(isSendingBefore(claim)));
     }

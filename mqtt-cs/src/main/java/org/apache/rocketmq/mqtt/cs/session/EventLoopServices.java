@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
-import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
 import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.codec.IncompletePackets;
 import org.apache.rocketmq.mqtt.cs.codec.PublishTurns;
@@ -46,7 +45,7 @@ public record EventLoopServices(
                                 node.devices().replays(),
                                 new ReceiptWrites(node, executor),
                                 node.cache(),
-                                LeaseRenewals.of(node.ports().nodes())),
+                                node.ports().nodes()),
                         node.devices().backlogs(),
                         node.ports().tracer(),
                         node.deliveryMeters(),

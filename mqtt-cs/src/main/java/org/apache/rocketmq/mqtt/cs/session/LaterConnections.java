@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,8 +14,6 @@ import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.port.PeerService;
-import org.apache.rocketmq.mqtt.common.internal.port.RouteLookup;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
@@ -72,14 +71,14 @@ public final class LaterConnections {
      * @param isWanted asked on any thread before each repetition; if not, the last failure is the result
      */
     public CompletionStage<Boolean> exists(ClientId client, long since, EventExecutor loop, BooleanSupplier isWanted) {
-        RouteLookup lookup = RouteLookup.of(ports.routes());
+        RouteTable routes = ports.routes();
         return Retry.on(loop, PAUSES)
                 .asLongAs(isWanted)
                 // A copy of the routes may lack the route of the later connection, so it catches up first.
                 // (HandoverTest#aHeldConnectWaitsUntilItKnowsOfALaterConnection)
-                .run(failures -> lookup.knows(client) && RouteCopy.of(ports.routes()) == null
+                .run(failures -> routes.knows(client) && !routes.canBeBehind()
                         ? askAll(client, since)
-                        : lookup.requireLatest().thenCompose(latest -> askAll(client, since)));
+                        : routes.requireLatest().thenCompose(latest -> askAll(client, since)));
     }
 
     private CompletionStage<Boolean> askAll(ClientId client, long since) {

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Observation;
 import org.apache.rocketmq.mqtt.cs.Ports;
@@ -69,14 +67,13 @@ public record NodeServices(
         ConnectionLimiter connectionLimiter =
                 new ConnectionLimiter(host, settings, ports.meters(), overload::rejectsClients, observer);
         PublishStore store = new PublishStore(
-                overload.measure(ports.store()),
-                ports.retained(),
+                overload.measure(ports.store()), ports.retainedOrder(),
                 devices,
                 ports.pauses(),
                 ports.meters(),
                 settings.hasStatistics(),
                 host);
-        RetainedOrder.of(ports.retained(), host)
+        ports.retainedOrder()
                 .connect(ports.peers(), ports.nodes(), ports.meters().counter("mqtt_retained_order_given_up"));
         ConnectionRegistry registry = new ConnectionRegistry(host);
         ports.sessions().onLoss(registry::disconnectAll);
@@ -90,7 +87,6 @@ public record NodeServices(
         SubscribeChecks subscribeChecks = new SubscribeChecks(
                 permissions,
                 settings.maxSubscriptionsPerClient(),
-                PluginSessions.complete(ports.sessions()),
                 new SubscriptionMemory(Runtime.getRuntime().maxMemory() / 2));
         SharedGroups groups =
                 new SharedGroups(ports.peers(), ports.nodes(), ports.meters(), QueueRequests::withSession);
@@ -105,7 +101,7 @@ public record NodeServices(
                 permissions,
                 meters,
                 new DeliveryMeters(host, ports.meters()),
-                new MessageCache(ports.queues(), devices.replays(), ports.retained(), ports.meters()),
+                new MessageCache(ports.memory(), ports.queues(), devices.replays(), ports.retained(), ports.meters()),
                 registry,
                 groups,
                 takeovers,
@@ -129,8 +125,8 @@ public record NodeServices(
         return subscriptions.checks();
     }
 
-    Sessions sessions() {
-        return PluginSessions.complete(ports.sessions());
+    SessionStore sessions() {
+        return ports.sessions();
     }
 
     /** Whether large sessions are being parked, and the metadata can take them. */

@@ -16,10 +16,10 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions.Answer;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions.Granted;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions.Occupied;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Answer;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Granted;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Occupied;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -29,7 +29,6 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
@@ -67,7 +66,7 @@ public final class SessionOwnership {
     private final UnwrittenChanges unwritten;
     private final BrokenLinks brokenLinks;
     private final EventExecutor loop;
-    private final Sessions sessions;
+    private final SessionStore sessions;
     private final SessionOwner owner;
     private final ClientId client;
     final boolean cleanStart;
@@ -114,8 +113,7 @@ public final class SessionOwnership {
      */
     private volatile boolean ended;
 
-    /** Completes with the write that ends the claim, on the thread of that write. Null unless the will is discarded. */
-    private @Nullable CompletableFuture<Void> claimEnd;
+    private boolean isWillDiscarded;
 
     /** @param expirySeconds as in {@link SessionStore.ClaimRequest} */
     public SessionOwnership(
@@ -173,7 +171,7 @@ public final class SessionOwnership {
         boolean mayReplaceAll = ownsId || node.permissions().isUnrestricted(person);
         acquire(
                 new Login(person, onForeign, onDone, onFailure),
-                mayReplaceAll ? Sessions.ANY_EPOCH : Sessions.NO_EPOCH,
+                mayReplaceAll ? SessionStore.ANY_EPOCH : SessionStore.NO_EPOCH,
                 cleanStart);
     }
 
@@ -214,7 +212,7 @@ public final class SessionOwnership {
                         .after(
                                 fault,
                                 0,
-                                () -> PortCall.run(() -> acquire(login, Sessions.NO_EPOCH, cleanStart), owner),
+                                () -> PortCall.run(() -> acquire(login, SessionStore.NO_EPOCH, cleanStart), owner),
                                 () -> failed(fault, login.onFailure)));
     }
 
@@ -497,7 +495,7 @@ public final class SessionOwnership {
         }
         CompletionStage<Void> closed = elsewhere.thenAccept(last -> {
             if (last.disconnected() == due.claim().epoch()) {
-                node.wills().fence.discard(due.claim(), CompletableFuture.completedStage(null), loop);
+                node.wills().fence.discard(due.claim(), loop);
             }
         });
         return node.wills().publishOvertaken(due, closed, loop);
@@ -564,9 +562,9 @@ public final class SessionOwnership {
 
     /** To be called before the end of the claim. May be called again. */
     void discardWill() {
-        if (hasWill() && claimEnd == null) {
-            claimEnd = new CompletableFuture<>();
-            node.wills().fence.discard(Objects.requireNonNull(claim), claimEnd, loop);
+        if (hasWill() && !isWillDiscarded) {
+            isWillDiscarded = true;
+            node.wills().fence.discard(Objects.requireNonNull(claim), loop);
         }
     }
 
@@ -599,7 +597,7 @@ public final class SessionOwnership {
      */
     boolean delayWillBefore(Runnable close) {
         if (drainedWill == null && hasWill() && !ended) {
-            drainedWill = DrainedWill.delay(node, loop, slot().claim(), () -> claimEnd != null, () -> {
+            drainedWill = DrainedWill.delay(node, loop, slot().claim(), () -> {
                 if (!ended) {
                     close.run();
                 }
@@ -655,7 +653,7 @@ public final class SessionOwnership {
             // metadata keeps the changes of a fenced claim for a while, where Takeovers.findLateEnd finds them.
             // (TakeoverTest#aReplacedConnectionLeavesItsEndInTheMetadataForAnotherNode)
             boolean passesOn =
-                    isStored && sessions.keepsLateEnds() && node.registry().find(client) == null;
+                    isStored && node.registry().find(client) == null;
             List<SessionChange> passed = new ArrayList<>(progress);
             // The end of the session must take the same way.
             // (TakeoverTest#aReplacedConnectionLeavesItsEndInTheMetadataForAnotherNode)
@@ -677,8 +675,8 @@ public final class SessionOwnership {
         }
         // A release ends the claim without its will [MQTT-3.1.2-10] [MQTT-3.14.4-3]. A client that was refused has no
         // will. (MetadataOutageTest#refusesAPersistentSessionThatCannotBeStoredWithoutItsWill)
-        // And claimEnd shows that a DISCONNECT has discarded the will before the connection ended for another reason.
-        if (!hasWill() || !accepted || reason.discardsWill() || claimEnd != null) {
+        // And isWillDiscarded shows that a DISCONNECT has discarded the will before the connection ended for another reason.
+        if (!hasWill() || !accepted || reason.discardsWill() || isWillDiscarded) {
             Supplier<CompletionStage<Void>> release = () -> release(held, last);
             endClaim(
                     "claim of " + client,
@@ -784,10 +782,6 @@ public final class SessionOwnership {
 
     private void claimEnded(Claim held) {
         unwritten.ended(held);
-        node.wills().fence.claimEnded(held, loop);
-        if (claimEnd != null) {
-            claimEnd.complete(null);
-        }
     }
 
     private CompletionStage<Void> release(Claim held, List<SessionChange> last) {

@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.ServerSubscriptions;
-import org.apache.rocketmq.mqtt.common.internal.port.SessionRoutes;
 import org.apache.rocketmq.mqtt.common.internal.state.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.internal.store.SpecialTopics;
@@ -60,7 +59,7 @@ public record SubscriptionEditor(NodeServices node, EventExecutor loop) implemen
         return routes.add(filter)
                 .thenCompose(added -> Stages.invoke(() -> queues().startPoint(filter))
                         .thenCompose(from -> store(client, filter, qos, from, expirySeconds))
-                        .thenCompose(stored -> SessionRoutes.afterReplacement(routes))
+                        .thenCompose(stored -> routes.afterReplacement())
                         .whenComplete(
                                 (stored, failure) -> routes.remove(filter))); // the stored session has its own route
     }

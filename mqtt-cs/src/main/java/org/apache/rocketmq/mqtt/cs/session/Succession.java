@@ -18,7 +18,7 @@ import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.internal.codec.PeerCodecs;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.PeerService;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions.Occupied;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Occupied;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Tenant;

@@ -15,14 +15,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
-import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.HeldSends;
+import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.internal.port.PeerService;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -86,8 +85,8 @@ public final class Takeovers implements RouteListener {
     public final LaterConnections later;
     private final Host host;
     private final Duration patience;
-    private final Sessions sessions;
-    private final HeldSends held;
+    private final SessionStore sessions;
+    private final MessageStore store;
     private final Peers peers;
     private final Nodes nodes;
     private final ConnectionRegistry registry;
@@ -118,8 +117,8 @@ public final class Takeovers implements RouteListener {
         this.sends = new EarlierSends(ports, registry);
         this.later = new LaterConnections(host, ports, registry);
         this.patience = patience;
-        this.sessions = PluginSessions.complete(ports.sessions());
-        this.held = HeldSends.of(ports.store());
+        this.sessions = ports.sessions();
+        this.store = ports.store();
         this.peers = ports.peers();
         this.nodes = ports.nodes();
         this.registry = registry;
@@ -159,10 +158,7 @@ public final class Takeovers implements RouteListener {
                         : closed.thenCompose(done -> awaitBriefly(registry.lastMessagesOf(claim.client()), asked)))
                 .thenCompose(isHeld -> isHeld
                         ? CompletableFuture.completedStage(LastChanges.ASK_AGAIN)
-                        : kept.thenApply(last -> encodeAnswer(
-                                // A store that does not keep what was sent ahead does not name fenced claims either:
-                                // see ofFenced.
-                                endsAll || sessions.storesSentAhead() ? last : ofFenced(claim, last, false), claim)));
+                        : kept.thenApply(last -> encodeAnswer(last, claim)));
     }
 
     /**
@@ -181,10 +177,10 @@ public final class Takeovers implements RouteListener {
      *     unless it no longer waits for this one's lease
      */
     private CompletionStage<Boolean> awaitBriefly(CompletionStage<Void> step, Claim asked) {
-        boolean wasHolding = held.isHolding();
+        boolean wasHolding = store.isHolding();
         return host.within(patience, step)
                 .handle((done, late) -> late != null
-                        && (wasHolding || held.isHolding())
+                        && (wasHolding || store.isHolding())
                         && asked.epoch() != LEASE_ENDED
                         && nodes.isLeaseSure());
     }
@@ -218,8 +214,8 @@ public final class Takeovers implements RouteListener {
      */
     CompletionStage<Void> afterBrokerChange(
             ConnectionSlot slot, EventExecutor loop, Supplier<CompletionStage<Void>> end) {
-        return held.isHolding()
-                ? held.afterHold()
+        return store.isHolding()
+                ? store.afterHold()
                         .thenCompose(released -> slot.permit.lastMessages())
                         .thenComposeAsync(stored -> end.get(), loop)
                 : end.get();
@@ -240,9 +236,7 @@ public final class Takeovers implements RouteListener {
                     if (next.node().isEmpty()) {
                         return CompletableFuture.completedStage(true);
                     }
-                    LastChanges end = endOf(slot.claim().epoch());
-                    LastChanges last = sessions.storesSentAhead() ? end : ofFenced(next.claim(), end, false);
-                    return SESSION_END.ask(peers, next.node(), new SessionEnd(next.claim(), last.epoch()));
+                    return SESSION_END.ask(peers, next.node(), new SessionEnd(next.claim(), slot.claim().epoch()));
                 })
                 .exceptionally(unconfirmed -> false);
     }
@@ -259,30 +253,13 @@ public final class Takeovers implements RouteListener {
         Waiting next = waiting.get(end.later);
         return next != null
                 && (!next.claimed.isPresent()
-                        || end.epoch == Claimed.UNKNOWN
+                        
                         || end.epoch == next.claimed.fencedEpoch())
                 && next.withoutAnswer.complete(endOf(end.epoch));
     }
 
     private static LastChanges endOf(long epoch) {
         return new LastChanges(epoch, List.of(LastChanges.SESSION_ENDS));
-    }
-
-    /**
-     * For stores of earlier formats and of plug-ins, which do not say which claim a new claim has fenced. The new
-     * connection then ignores the changes of closed connections, because a third connection may have come in between.
-     * But a session must end with its DISCONNECT [MQTT5-3.1.2-23]. So if this gateway has seen no claim in between, it
-     * gives that change the epoch {@link Claimed#UNKNOWN}, which each claim accepts.
-     * See {@code EndedSessionTest#startsWithoutTheSession}.
-     *
-     * <p>With a claim in between, the end would delete the session which that claim has begun.
-     * See {@code EndedSessionTest#keepsALaterSessionOfTheSameGateway}.
-     */
-    private LastChanges ofFenced(Claim later, LastChanges last, boolean isHere) {
-        return last.changes().contains(LastChanges.SESSION_ENDS)
-                        && unwritten.isDirectlyFollowed(new Claim(later.client(), last.epoch()), isHere)
-                ? new LastChanges(Claimed.UNKNOWN, last.changes())
-                : last;
     }
 
     static Payload encode(Claim claim) {
@@ -305,7 +282,7 @@ public final class Takeovers implements RouteListener {
 
     /**
      * Requests a claim. A gateway that is cut off from the metadata loses its lease, but keeps its clients. The answer
-     * to our claim names such a gateway only for a stored session, and never in earlier formats, so the client could be
+     * to our claim names such a gateway only for a stored session, so the client could be
      * connected twice. Therefore each linked gateway without a lease closes the client's connection first, and we write
      * its last changes for it. See {@code TakeoverTest#takesTheConnectionAndTheProgressFromANodeWithoutALease}.
      *
@@ -413,7 +390,7 @@ public final class Takeovers implements RouteListener {
      * still come. See {@code TakeoversTest#waitsForTheChangesThatAnUnreachableGatewayLeavesInTheMetadata}.
      */
     private CompletionStage<LastChanges> findLateEnd(Claimed claimed) {
-        if (!claimed.isPresent() || !sessions.keepsLateEnds()) {
+        if (!claimed.isPresent()) {
             return CompletableFuture.completedStage(LastChanges.NONE);
         }
         Claim fenced = new Claim(claimed.claim().client(), claimed.fencedEpoch());
@@ -432,16 +409,9 @@ public final class Takeovers implements RouteListener {
         return peers.isLinked(node) || peers.withoutLease().contains(node);
     }
 
-    /**
-     * Runs the task when each gateway with a lease knows our claim. It never runs with a store that does not announce
-     * claims: the old connection may stay open then, so we wait for the answer or for the end of the lease.
-     * See {@code TakeoversTest#waitsForTheLeaseOfAnUnreachableGatewayIfTheStoreAnnouncesNoClaims}.
-     */
+    /** Runs the task when each gateway with a lease knows our claim. */
     private void whenClaimIsKnown(Retry retry, Runnable task) {
-        if (sessions.announcesClaims()) {
-            CompletionStage<Void> _ =
-                    retry.run(again -> sessions.claimsKnownToAll()).thenRun(task);
-        }
+        CompletionStage<Void> _ = retry.run(again -> sessions.claimsKnownToAll()).thenRun(task);
     }
 
     private static void unlessDone(CompletionStage<?> done, EventExecutor loop, Duration delay, Runnable task) {
@@ -488,32 +458,14 @@ public final class Takeovers implements RouteListener {
         if (!claimed.isPresent() || claimed.fencedEpoch() == 0) {
             return CompletableFuture.completedStage(List.of());
         }
-        long fenced = fencedEpoch(claimed);
+        long fenced = claimed.fencedEpoch();
         if (claimed.previousNode() != null) {
             return elsewhere.thenApply(last -> last.of(fenced));
         }
         return unwritten
                 .before(claimed.claim())
-                .thenApply(
-                        last -> claimed.fencedEpoch() == Claimed.UNKNOWN ? ofFenced(claimed.claim(), last, true) : last)
+                
                 .thenApply(last -> last.of(fenced));
-    }
-
-    /**
-     * The epoch of the claim whose changes the new connection may apply. If the store does not name it, only a
-     * connection that is still open here is known to be the client's last connection.
-     * See {@code TakeoverTest#inheritsFromAnOpenConnectionIfTheStoreDoesNotNameTheFencedClaim}.
-     *
-     * <p>After a closed connection, the client may have been at another gateway, and the old changes would undo its
-     * progress there.
-     * See {@code TakeoversTest#inheritsNothingFromAClosedConnectionIfTheStoreDoesNotNameTheFencedClaim}.
-     */
-    private long fencedEpoch(Claimed claimed) {
-        if (claimed.fencedEpoch() != Claimed.UNKNOWN) {
-            return claimed.fencedEpoch();
-        }
-        ConnectionSlot open = registry.find(claimed.claim().client());
-        return open == null ? 0 : open.claim().epoch();
     }
 
     @Override
@@ -529,7 +481,6 @@ public final class Takeovers implements RouteListener {
      */
     @Override
     public void joined(ClientId client, String node) {
-        unwritten.claimedElsewhere(client);
         registry.disconnect(client, node);
     }
 }

@@ -10,12 +10,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.common.internal.compat.PluginWills;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.Wills;
+import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.internal.store.FirstWillAttempt;
 import org.apache.rocketmq.mqtt.common.internal.store.LeasedAttempt;
 import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
@@ -60,7 +59,7 @@ public final class WillPublisher {
     private final Host host;
     private final PublishStore store;
     private final LateChecks rights;
-    private final Wills due;
+    private final WillStore due;
     private final Nodes nodes;
     private final PauseDetector pauses;
     private final ConnectionRegistry registry;
@@ -91,7 +90,7 @@ public final class WillPublisher {
         this.host = host;
         this.store = store;
         this.rights = rights;
-        this.due = PluginWills.complete(ports.wills());
+        this.due = ports.wills();
         this.nodes = ports.nodes();
         this.pauses = ports.pauses();
         this.registry = registry;
@@ -269,7 +268,7 @@ public final class WillPublisher {
     }
 
     private Attempt attempt(DueWill will, boolean mayBeStored) {
-        return new LeasedAttempt(will.key(), mayBeStored, pauses.now(), fence.permit());
+        return new LeasedAttempt(will.key(), mayBeStored, pauses.now(), fence.presentLease());
     }
 
     /**
@@ -285,10 +284,9 @@ public final class WillPublisher {
             return CompletableFuture.completedStage(true);
         }
         Message message = will.will().message(will.claim().client(), host.millis());
-        Supplier<CompletionStage<Boolean>> staysDue = fence.staysDue(will.claim());
         return Retry.on(loop, PAUSES)
                 .run(failures -> failures == 0
-                        ? storeIfDue(will, origin, message, attempts.apply(0), staysDue)
+                        ? storeIfDue(will, origin, message, attempts.apply(0))
                         : repeats.run(
                                 firstLevelOf(message.topic()),
                                 loop,
@@ -297,7 +295,7 @@ public final class WillPublisher {
                                 // (WillPublisherTest#aWillThatHasFailedIsOfferedToTheClientsGatewayAndStaysDueThere)
                                 () -> due.offerToClientsNode(will.claim())
                                         .thenCompose(offered ->
-                                                storeIfDue(will, origin, message, attempts.apply(failures), staysDue))))
+                                                storeIfDue(will, origin, message, attempts.apply(failures)))))
                 .exceptionallyCompose(fault -> {
                     if (GatewayException.of(fault).category() == Category.RETRY) {
                         return CompletableFuture.failedStage(fault); // this node stops, and another one publishes it
@@ -322,12 +320,11 @@ public final class WillPublisher {
             DueWill will,
             Origin origin,
             Message message,
-            Attempt attempt,
-            Supplier<CompletionStage<Boolean>> staysDue) {
+            Attempt attempt) {
         // Since the last attempt, the will may have been discarded, or have passed to another node. Two nodes could
         // both find nothing and both store it. (FencedWillTest#doesNotRepeatAWillThatHasPassedToAnotherGateway)
         CompletionStage<Boolean> isDue =
-                attempt.mayBeStored() ? staysDue.get() : CompletableFuture.completedStage(true);
+                attempt.mayBeStored() ? due.isDueHere(will.claim()) : CompletableFuture.completedStage(true);
         return isDue.thenCompose(
                         here -> here ? isAllowed(will.author(), message) : CompletableFuture.completedStage(false))
                 .thenCompose(isAllowed -> isAllowed

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ class BroadcastTest {
     private static final int COMMAND = -1;
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final SessionScheduler scheduler = new SessionScheduler(Host.system(), channel.eventLoop(), listener -> {});
+    private final SessionScheduler scheduler = new SessionScheduler(Host.system(), channel.eventLoop(), new SingleNode("here"));
     private final List<Integer> served = new ArrayList<>();
 
     @Test

@@ -131,13 +131,6 @@ final class OfferedMessagesTest {
     }
 
     @Test
-    void declinesIfTheSessionCanStoreOnlyPositions() {
-        session.fakes.metadata.hasFormerFormats = true;
-
-        assertDeclines(offer("m"));
-    }
-
-    @Test
     void declinesWhileTheLeaseIsInDoubt() {
         session.isLeaseUnchecked = true;
 
@@ -466,8 +459,7 @@ final class OfferedMessagesTest {
     }
 
     @Test
-    void aCleanSessionTakesOffersAlsoWithFormerFormats() {
-        session.fakes.metadata.hasFormerFormats = true;
+    void aCleanSessionTakesOffers() {
         session.writer.isStored = false;
 
         offer("m");

@@ -3,9 +3,9 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.Overridden;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -14,7 +14,6 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,19 +38,9 @@ final class RetainedQueryTest {
                             new RetainedStore.Origin.Backend(1, false)))
                     .isCompleted();
         }
-        RetainedSender.Prefetch prefetch = session.delivery.prefetchRetained(new RetainedStore() {
-            @Override
-            public CompletionStage<Long> put(Message message, Origin origin) {
-                return session.fakes.metadata.put(message, origin);
-            }
-
-            @Override
-            public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
-                return ++reads <= pages
-                        ? session.fakes.metadata.find(filter, after, maxBytes)
-                        : CompletableFuture.failedStage(new GatewayException(GatewayException.Category.RETRY, "away"));
-            }
-        });
+        RetainedSender.Prefetch prefetch = session.delivery.prefetchRetained(Overridden.of(RetainedStore.class, session.fakes.metadata, "find", find -> ++reads <= pages
+ ? session.fakes.metadata.find((TopicFilter) find[0], (TopicName) find[1], (int) find[2])
+ : CompletableFuture.failedStage(new GatewayException(GatewayException.Category.RETRY, "away"))));
         prefetch.add(subscription, new TopicFilter("#"));
         prefetch.start(prefetch::send);
         session.run();

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -60,12 +61,17 @@ final class RetainedSenderTest {
         int handedOut;
 
         @Override
-        public CompletionStage<Long> put(Message message, Origin origin) {
-            return messages.put(message, origin);
+        public CompletionStage<Put> put(Message message, Origin origin, @Nullable Precedence precedence) {
+            return messages.put(message, origin, precedence);
         }
 
+    @Override
+    public int sequenceOf(TopicName topic) {
+        return 0;
+    }
+
         @Override
-        public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
+        public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
             finds++;
             return messages.find(filter, after, maxBytes).thenApply(page -> {
                 handedOut += page.messages().size();

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.port.Overridden;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,8 +22,7 @@ import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
-import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
-import org.apache.rocketmq.mqtt.common.internal.port.LogCuts;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.KnownEntry;
@@ -38,7 +40,6 @@ import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
-import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.ClockedHost;
@@ -71,7 +72,6 @@ final class ScriptedSession implements AutoCloseable {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final Host host = new ClockedHost(() -> Instant.ofEpochMilli(this.millis), () -> ++this.nanos);
     private final EventLoopDelivery loop;
-    private final List<Runnable> onRenewal = new ArrayList<>();
     private final List<SessionDelivery> others = new ArrayList<>();
     private long millis = 1_000_000;
     private long nanos;
@@ -91,18 +91,8 @@ final class ScriptedSession implements AutoCloseable {
 
     private ScriptedSession(Receiver receiver, BacklogLimits limits) {
         channel.freezeTime();
-        LeaseRenewals lease = new LeaseRenewals() {
-            @Override
-            public void onRenewal(Runnable listener) {
-                onRenewal.add(listener);
-            }
-
-            @Override
-            public boolean isLeaseUnchecked() {
-                return isLeaseUnchecked;
-            }
-        };
-        MessageCache cache = new MessageCache(brokers, DevicePorts.NONE.replays(), fakes.metadata, fakes.meters);
+        Nodes nodes = Overridden.of(Nodes.class, fakes.member, "isLeaseUnchecked", none -> isLeaseUnchecked);
+        MessageCache cache = new MessageCache(new MemoryBudget(128 << 20, fakes.meters), brokers, DevicePorts.NONE.replays(), fakes.metadata, fakes.meters);
         loop = new EventLoopDelivery(
                 host,
                 DeliverySettings.of(TestSettings.defaults().build()),
@@ -112,8 +102,7 @@ final class ScriptedSession implements AutoCloseable {
                         fakes.metadata,
                         DevicePorts.NONE.replays(),
                         (to, message, outcome) -> {},
-                        cache,
-                        lease),
+                        cache, nodes),
                 limits,
                 fakes.tracer,
                 new DeliveryMeters(host, fakes.meters),
@@ -147,7 +136,7 @@ final class ScriptedSession implements AutoCloseable {
 
     void renewLease() {
         isLeaseUnchecked = false;
-        onRenewal.forEach(Runnable::run);
+        fakes.member.leaseIsSure(true);
     }
 
     /** An absence that ends now. */
@@ -405,7 +394,7 @@ final class ScriptedSession implements AutoCloseable {
     }
 
     /** The brokers "x" and "y". */
-    static final class Brokers implements LightQueues, LogCuts {
+    static final class Brokers implements LightQueues {
         final Set<String> failed = new HashSet<>();
         final Set<String> refusingPulls = new HashSet<>();
         final List<StartPoint> cuts = new ArrayList<>();
@@ -462,6 +451,31 @@ final class ScriptedSession implements AutoCloseable {
         public CompletionStage<StartPoint> startPoint(TopicFilter filter) {
             return CompletableFuture.completedStage(ends);
         }
+
+    @Override
+    public boolean canDeliver() {
+        return true;
+    }
+
+    @Override
+    public CompletionStage<StartPoint> startPointBeforeRoute(TopicFilter filter) {
+        return startPoint(filter);
+    }
+
+    @Override
+    public CompletionStage<Void> routeAdded(TopicFilter filter) {
+        return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public StartPoint firstPoint() {
+        return StartPoint.EARLIEST;
+    }
+
+    @Override
+    public boolean expectResume(QueueName queue, Map<String, KnownEntry> known) {
+        return false;
+    }
 
         @Override
         public StartPoint recentPoint() {
@@ -535,7 +549,7 @@ final class ScriptedSession implements AutoCloseable {
         }
 
         @Override
-        public Interest resume(QueueName queue, StartPoint from, QueueListener listener, Executor executor) {
+        public Interest resume(QueueName queue, StartPoint from, Map<String, KnownEntry> known, QueueListener listener, Executor executor) {
             return watch(queue, from, listener, executor);
         }
 

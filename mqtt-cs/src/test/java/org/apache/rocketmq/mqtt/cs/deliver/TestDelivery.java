@@ -48,7 +48,7 @@ final class TestDelivery {
                         DevicePorts.NONE.replays(),
                         (client, message, outcome) -> {},
                         fakes.newCache(),
-                        listener -> {}),
+                        fakes.member),
                 BacklogLimits.NONE,
                 fakes.tracer,
                 new DeliveryMeters(Host.system(), fakes.meters),

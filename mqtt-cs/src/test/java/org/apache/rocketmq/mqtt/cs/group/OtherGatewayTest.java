@@ -210,17 +210,15 @@ final class OtherGatewayTest {
         assertThat(answer).isCompletedWithValue(GroupAnswer.NO);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void tellsTheNextHolderWhatAMemberKeepsIfAllGatewaysUnderstandThat(boolean understand) {
-        fakes.canPark = understand;
+    @Test
+    void tellsTheNextHolderWhatAMemberKeeps() {
         long member = joinAtTheOtherGateway();
         giveAMessageTo(member);
 
         tell(new GroupCall.Dismiss(GROUP, member));
         pass(2, Duration.ofSeconds(1));
 
-        assertThat(calls(GroupCall.Keeps.class)).hasSize(understand ? 1 : 0);
+        assertThat(calls(GroupCall.Keeps.class)).hasSize(1);
     }
 
     /** A holder of 2.2.0 names a member. */

@@ -67,6 +67,9 @@ final class QueuePrefixTest {
                 .<SessionChange>map(filter -> new SessionChange.Subscribed(
                         filter, Qos.AT_LEAST_ONCE, gateway.fakes.store.queueOf(filter), StartPoint.EARLIEST))
                 .toList();
+        TestClient owner = gateway.open();
+        owner.send(Bytes.connect("MQTT", 4, 0, 0, Bytes.text("c")));
+        owner.drop();
         gateway.fakes
                 .metadata
                 .claim(new ClientId("c"), false, null)

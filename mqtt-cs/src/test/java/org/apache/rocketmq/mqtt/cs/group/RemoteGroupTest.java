@@ -4,25 +4,22 @@ package org.apache.rocketmq.mqtt.cs.group;
 import static org.apache.rocketmq.mqtt.cs.Bytes.subscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.Overridden;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Peers.Handler;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Ports;
@@ -51,50 +48,20 @@ final class RemoteGroupTest {
                 ports.store(),
                 ports.queues(),
                 ports.routes(),
-                new KeepsItsLease((Sessions) ports.sessions()),
+                Overridden.of(SessionStore.class, ports.sessions(), "onLoss", listener -> null), // it keeps its lease
                 ports.wills(),
                 ports.retained(),
+ports.retainedOrder(),
                 ports.retries(),
                 ports.authenticator(),
                 ports.authorizer(),
-                ports.meters(),
+                ports.memory(),
+ports.meters(),
                 new Recorder(ports.peers()),
                 ports.nodes(),
                 ports.pauses(),
                 ports.events(),
                 ports.tracer());
-    }
-
-    private static final class KeepsItsLease extends PluginSessions {
-        private final Sessions store;
-
-        KeepsItsLease(Sessions store) {
-            super(store);
-            this.store = store;
-        }
-
-        @Override
-        public boolean canPark() {
-            return store.canPark();
-        }
-
-        @Override
-        public CompletionStage<Void> park(Claim claim, List<SessionChange> last, Payload seal, Duration patience) {
-            return store.park(claim, last, seal, patience);
-        }
-
-        @Override
-        public CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
-            return store.unpark(parked, seal);
-        }
-
-        @Override
-        public boolean storesSentAhead() {
-            return false;
-        }
-
-        @Override
-        public void onLoss(Runnable listener) {}
     }
 
     private final class Recorder implements Peers {
@@ -126,6 +93,16 @@ final class RemoteGroupTest {
         public boolean isLinked(String node) {
             return peers.isLinked(node);
         }
+
+    @Override
+    public boolean hasStopped(String node) {
+        return peers.hasStopped(node);
+    }
+
+    @Override
+    public List<String> withoutLease() {
+        return peers.withoutLease();
+    }
     }
 
     private TestClient connect(TestGateway gateway, String name) {
@@ -241,27 +218,4 @@ final class RemoteGroupTest {
         assertThat(two.received()).containsExactly("PUBLISH q1 id=1 a m");
     }
 
-    @Test
-    void duringAnUpgradeTheNextHolderGetsNoNewKindOfRequest() {
-        fakes.canPark = false;
-        TestClient one = connect(here, "one");
-        one.subscribe(SHARED, 1);
-        TestClient two = connect(there, "two");
-        two.send(subscribe(1, SHARED, 1));
-        gateways.run();
-        one.drop();
-        here.store("a", "m", 1);
-        gateways.run();
-        CompletionStage<Void> closed = here.closeGroups();
-        for (int i = 0; i < 100; i++) {
-            here.pass(Duration.ofMillis(20));
-        }
-        assertThat(closed).isCompleted();
-
-        TestClient three = connect(here, "three");
-        three.send(subscribe(1, SHARED, 1));
-        gateways.pass(3);
-        assertThat(three.payloads()).containsExactly("m");
-        assertThat(calls).hasOnlyElementsOfType(GroupCall.Members.class);
-    }
 }

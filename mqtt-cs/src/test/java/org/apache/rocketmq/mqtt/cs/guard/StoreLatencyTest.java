@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.cs.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +35,24 @@ final class StoreLatencyTest {
                     return answer;
                 }
 
+    @Override
+    public CompletionStage<Void> append(Message message, PublishHistory history) {
+        return append(message);
+    }
+
+    @Override
+    public void checkSize(Message message) {}
+
+    @Override
+    public boolean isAnnouncing(ClientId publisher) {
+        return false;
+    }
+
+    @Override
+    public CompletionStage<Void> afterHold() {
+        return CompletableFuture.completedStage(null);
+    }
+
                 @Override
                 public CompletionStage<Void> appendOnce(
                         Message message, String key, boolean again, BooleanSupplier wanted) {
@@ -48,7 +68,7 @@ final class StoreLatencyTest {
             var _ = store.measure();
             for (int n = 0; n < 10; n++) {
                 CompletionStage<Void> one = store.append(MESSAGE);
-                CompletionStage<Void> other = store.appendOnce(MESSAGE, "k", false);
+                CompletionStage<Void> other = store.appendOnce(MESSAGE, "k", false, () -> true);
                 assertThat(one).isNotEqualTo(other);
             }
         }

@@ -52,6 +52,19 @@ final class FakeNodes implements Nodes {
     }
 
     @Override
+    public void onRenewal(Runnable listener) {}
+
+    @Override
+    public boolean isLeaseUnchecked() {
+        return false;
+    }
+
+    @Override
+    public boolean isEmptyRun() {
+        return false;
+    }
+
+    @Override
     public void listen(Runnable changed) {
         listeners.add(changed);
         changed.run();

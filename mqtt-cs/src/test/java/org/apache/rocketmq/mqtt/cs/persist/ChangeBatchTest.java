@@ -36,7 +36,7 @@ final class ChangeBatchTest {
         batch.add(sent(1, 1));
         batch.add(sent(2, 2));
         batch.add(new Completed(1));
-        assertThat(batch.changes(true)).containsExactly(sent(2, 2));
+        assertThat(batch.changes()).containsExactly(sent(2, 2));
     }
 
     @Test
@@ -45,7 +45,7 @@ final class ChangeBatchTest {
         batch.add(new Completed(1));
         batch.add(sent(1, 2));
         batch.add(new Completed(1));
-        assertThat(batch.changes(true)).containsExactly(new Completed(1));
+        assertThat(batch.changes()).containsExactly(new Completed(1));
     }
 
     @Test
@@ -57,7 +57,7 @@ final class ChangeBatchTest {
 
         failed.append(later);
 
-        assertThat(SessionState.EMPTY.after(failed.changes(true)).inflight())
+        assertThat(SessionState.EMPTY.after(failed.changes()).inflight())
                 .containsExactly(sent(1, 1).delivery().release());
     }
 
@@ -80,7 +80,7 @@ final class ChangeBatchTest {
                 }
                 if (random.nextInt(5) == 0) {
                     ChangeBatch current = next;
-                    List<SessionChange> written = current.changes(true);
+                    List<SessionChange> written = current.changes();
                     next = new ChangeBatch();
                     boolean isStored = random.nextBoolean();
                     boolean isAnswered = isStored && random.nextBoolean();
@@ -95,7 +95,7 @@ final class ChangeBatchTest {
                     }
                 }
             }
-            store = store.after(next.changes(true));
+            store = store.after(next.changes());
             assertThat(store.inflight()).as("run %d", run).containsExactlyInAnyOrderElementsOf(inflight.values());
         }
     }
@@ -107,7 +107,7 @@ final class ChangeBatchTest {
 
         batch.add(new Completed(1));
 
-        assertThat(batch.changes(true)).containsExactly(new Completed(1));
+        assertThat(batch.changes()).containsExactly(new Completed(1));
     }
 
     @Test
@@ -117,7 +117,7 @@ final class ChangeBatchTest {
 
         batch.add(subscribed(Qos.AT_LEAST_ONCE, 200));
 
-        assertThat(batch.changes(true)).containsExactly(subscribed(Qos.AT_LEAST_ONCE, 100));
+        assertThat(batch.changes()).containsExactly(subscribed(Qos.AT_LEAST_ONCE, 100));
     }
 
     private static SessionChange subscribed(Qos qos, long position) {
@@ -141,7 +141,7 @@ final class ChangeBatchTest {
 
         batch.endRetained(field.name());
 
-        assertThat(batch.changes(true)).isEqualTo(hasFailedWrite ? List.of(field.removal()) : List.of());
+        assertThat(batch.changes()).isEqualTo(hasFailedWrite ? List.of(field.removal()) : List.of());
     }
 
     private record Progress(QueueName queue, String broker, long sentUpTo, List<Long> sentAhead)
@@ -155,6 +155,6 @@ final class ChangeBatchTest {
 
         batch.add(ended);
 
-        assertThat(batch.changes(true)).containsExactly(ended);
+        assertThat(batch.changes()).containsExactly(ended);
     }
 }

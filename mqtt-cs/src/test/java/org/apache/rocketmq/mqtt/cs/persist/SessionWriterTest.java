@@ -3,10 +3,11 @@ package org.apache.rocketmq.mqtt.cs.persist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
+import org.apache.rocketmq.mqtt.common.port.Overridden;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -15,19 +16,14 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class SessionWriterTest {
@@ -43,41 +39,18 @@ final class SessionWriterTest {
     private record Progress(QueueName queue, String broker, long sentUpTo, List<Long> sentAhead)
             implements QueueProgress {}
 
-    /**
-     * Has only the methods of earlier releases.
-     *
-     * @param answers writes are answered when it completes
-     */
-    private record PlugIn(SessionStore store, CompletableFuture<Void> answers) implements SessionStore {
-        @Override
-        public CompletionStage<Claimed> claim(ClientId client, boolean clean, @Nullable Will will) {
-            return store.claim(client, clean, will);
-        }
-
-        @Override
-        public CompletionStage<Void> write(Claim claim, List<SessionChange> changes) {
-            return store.write(claim, changes).thenCompose(done -> answers);
-        }
-
-        @Override
-        public CompletionStage<Void> release(Claim claim, List<SessionChange> last) {
-            return store.release(claim, last);
-        }
-
-        @Override
-        public CompletionStage<Optional<DueWill>> end(Claim claim, List<SessionChange> last) {
-            return store.end(claim, last);
-        }
-
-        @Override
-        public void onLoss(Runnable listener) {}
+    /** A store that answers the writes when a stage completes. */
+    private SessionStore answering(CompletableFuture<Void> answers) {
+        SessionStore.Pack late = (claim, changes) ->
+                metadata.writeTaken(claim, changes).thenCombine(answers, (notTaken, answered) -> notTaken);
+        return Overridden.of(SessionStore.class, metadata, "newPack", none -> late);
     }
 
     private SessionWriter open(SessionStore store) {
         channel.freezeTime();
         return new CommitTimer(store, channel.eventLoop(), settings)
                 .open(
-                        store.claim(CLIENT, false, null)
+                        store.claim(Claims.of(CLIENT, false, null))
                                 .toCompletableFuture()
                                 .join()
                                 .claim(),
@@ -158,13 +131,6 @@ final class SessionWriterTest {
     }
 
     @Test
-    void storeOfAnEarlierReleaseGetsNoUnknownChange() {
-        assertThat(flushed(new PlugIn(metadata, CompletableFuture.completedFuture(null)))
-                        .close())
-                .isEmpty();
-    }
-
-    @Test
     void changeDuringAWriteWaitsForTheNextCommit() {
         CompletableFuture<Void> answers = new CompletableFuture<>();
         moveDuringAWrite(answers);
@@ -200,7 +166,7 @@ final class SessionWriterTest {
     }
 
     private SessionWriter moveDuringAWrite(CompletableFuture<Void> answers) {
-        SessionWriter writer = open(new PlugIn(metadata, answers));
+        SessionWriter writer = open(answering(answers));
         writer.add(new SessionChange.Moved(QUEUE, "b", 10));
         passCommitInterval();
         writer.add(new SessionChange.Moved(QUEUE, "b", 20));
@@ -235,7 +201,7 @@ final class SessionWriterTest {
     @Test
     void aFlushWithoutNewChangesWaitsForTheWriteThatIsUnderWay() {
         CompletableFuture<Void> answers = new CompletableFuture<>();
-        SessionWriter writer = open(new PlugIn(metadata, answers));
+        SessionWriter writer = open(answering(answers));
         writer.add(new SessionChange.Moved(QUEUE, "b", 5));
         var _ = writer.flush();
         channel.runPendingTasks();

@@ -144,7 +144,7 @@ final class QueueTakeoverTest extends QueueTestBase {
 
         fakes.member.leaseIsSure(false);
         fakes.claimBarriers.open();
-        run();
+        passMillis(4_000); // for the last changes of the other holder
         store("a", "2");
 
         assertThat(cutOff.received()).isEmpty();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -14,12 +15,17 @@ import org.jspecify.annotations.Nullable;
 final class BrokenRetainedStore implements RetainedStore {
 
     @Override
-    public CompletionStage<Long> put(Message message, Origin origin) {
+    public CompletionStage<Put> put(Message message, Origin origin, @Nullable Precedence precedence) {
         throw new IllegalStateException("a bug behind the port");
     }
 
     @Override
-    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
+    public int sequenceOf(TopicName topic) {
+        return 0;
+    }
+
+    @Override
+    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
         throw new IllegalStateException("a bug behind the port");
     }
 }

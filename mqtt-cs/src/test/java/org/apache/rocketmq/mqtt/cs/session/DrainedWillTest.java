@@ -76,6 +76,7 @@ final class DrainedWillTest {
         assertThat(device.isOpen()).isFalse();
 
         fakes.writes.repair();
+        fakes.member.leaseIsSure(true);
         gateway.pass(Duration.ofSeconds(2));
 
         assertThat(fakes.store.appended()).isEmpty();
@@ -93,17 +94,15 @@ final class DrainedWillTest {
     }
 
     @Test
-    void aDiscardedWillGetsNoNewDelay() {
+    void aLateDelayDoesNotReviveADiscardedWill() {
         fakes.writes.breakDown();
         device.fire(EndRequest.STOP);
         device.send(disconnect());
         gateway.run();
-        int requests = fakes.willDelays.get();
 
         fakes.writes.repair();
         gateway.pass(Duration.ofSeconds(2));
 
-        assertThat(fakes.willDelays).hasValue(requests);
         assertThat(willsAfterTheDelay()).isZero();
     }
 

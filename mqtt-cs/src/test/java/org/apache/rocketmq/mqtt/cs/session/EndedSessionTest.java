@@ -15,7 +15,6 @@ import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client ends its session with DISCONNECT, and its next claim reaches the metadata first. */
@@ -70,9 +69,8 @@ final class EndedSessionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
-    void startsWithoutTheSession(boolean isElsewhere, boolean hasFormerFormats) {
-        fakes.metadata.hasFormerFormats = hasFormerFormats;
+    @ValueSource(booleans = {false, true})
+    void startsWithoutTheSession(boolean isElsewhere) {
         TestClient device = here.open();
         device.send(Bytes5.resume("device", Bytes5.sessionExpiry(60)), Bytes5.subscribe(1, "a", 1));
         here.store("a", "in-flight", 1);
@@ -100,7 +98,6 @@ final class EndedSessionTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void keepsASessionThatBeganElsewhereAfterTheEnd(boolean isReleaseLate) {
-        fakes.metadata.hasFormerFormats = true;
         ClientId id = new ClientId("device");
         TestClient device = here.open();
         device.send(Bytes5.resume("device", Bytes5.sessionExpiry(60)));
@@ -122,7 +119,6 @@ final class EndedSessionTest {
 
     @Test
     void keepsALaterSessionOfTheSameGateway() {
-        fakes.metadata.hasFormerFormats = true;
         TestClient device = here.open();
         device.send(Bytes5.resume("device", Bytes5.sessionExpiry(60)));
         fakes.releases.shut();

@@ -17,7 +17,6 @@ import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.apache.rocketmq.mqtt.cs.TestSettings;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The metadata decides whether a will is still published. */
@@ -29,11 +28,6 @@ final class FencedWillTest {
     private final TestGateway gateway = new TestGateway(fakes, TestSettings.defaults());
     private final TestClient device =
             gateway.connect(connect("MQTT", 4, CLEAN_WITH_WILL, 0, text("device"), text("status"), text("will")));
-
-    @BeforeEach
-    void fence() {
-        fakes.fencesWills = true;
-    }
 
     @AfterEach
     void releasesAllResources() {
@@ -51,7 +45,7 @@ final class FencedWillTest {
         gateway.run();
 
         assertThat(fakes.store.appended()).isEmpty();
-        assertThat(fakes.foreignWills).hasSize(1);
+        assertThat(fakes.metadata.due()).isEmpty();
     }
 
     @Test
@@ -98,8 +92,7 @@ final class FencedWillTest {
     }
 
     @Test
-    void searchesAgainAfterALostLeaseEvenWithoutTheFence() {
-        fakes.fencesWills = false;
+    void searchesAgainAfterALostLease() {
         fakes.appends.shut();
         device.drop();
         gateway.run();
@@ -115,8 +108,7 @@ final class FencedWillTest {
     }
 
     @Test
-    void givesAWillUpAfterALostLeaseEvenWithoutTheFence() {
-        fakes.fencesWills = false;
+    void givesAWillUpAfterALostLease() {
         fakes.appends.breakDown();
         device.drop();
         gateway.run();

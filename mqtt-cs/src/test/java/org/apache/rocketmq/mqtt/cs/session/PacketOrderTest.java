@@ -14,6 +14,7 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.unsubscribe;
 import static org.apache.rocketmq.mqtt.cs.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import java.time.Duration;
@@ -862,14 +863,15 @@ final class PacketOrderTest {
 
     @Test
     void aDisconnectThatWaitsTellsTheMetadataOfTheDiscardedWill_MQTT_3_14_4_3() {
-        fakes.fencesWills = true;
         TestClient device = gateway.connect(device(PERSISTENT | WILL));
         fakes.routeAdds.shut();
 
         device.send(subscribe(1, "a", 1), disconnect());
 
         assertThat(device.isOpen()).isTrue();
-        assertThat(fakes.foreignWills).containsExactly(new ClientId("device"));
+        Claimed next = fakes.metadata.claim(new ClientId("device"), false, null).toCompletableFuture().join();
+        assertThat(next.overtaken()).isNull();
+        assertThat(fakes.metadata.release(next.claim(), List.of())).isCompleted();
         open(fakes.routeAdds);
     }
 

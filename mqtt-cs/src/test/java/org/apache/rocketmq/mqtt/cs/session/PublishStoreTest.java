@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,6 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -30,7 +30,6 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.session.publish.PublishPermit;
 import org.apache.rocketmq.mqtt.cs.session.publish.PublishPermit.StoreAttempt;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -44,8 +43,7 @@ final class PublishStoreTest {
     private final FakePorts fakes = new FakePorts();
     private final Map<String, Claim> claims = new HashMap<>();
     private final PublishStore publishes = new PublishStore(
-            fakes.ports().store(),
-            fakes.ports().retained(),
+            fakes.ports().store(), fakes.ports().retainedOrder(),
             DevicePorts.NONE,
             fakes.stalls,
             fakes.meters,
@@ -79,7 +77,7 @@ final class PublishStoreTest {
     private static CompletionStage<Void> appendWill(PublishStore to, DueWill due, boolean mayBeStored) {
         return to.store(
                 due.will().message(due.claim().client()),
-                new Origin.OfWill(due.claim()),
+                new Origin.OfWill(due.claim(), 0, false),
                 new PublishPermit().attempt(due.key(), mayBeStored, 0));
     }
 
@@ -339,8 +337,7 @@ final class PublishStoreTest {
                 .isEqualTo(1);
 
         PublishStore without = new PublishStore(
-                fakes.ports().store(),
-                fakes.ports().retained(),
+                fakes.ports().store(), fakes.ports().retainedOrder(),
                 DevicePorts.NONE,
                 fakes.stalls,
                 fakes.meters,
@@ -364,7 +361,7 @@ final class PublishStoreTest {
     void treatsExceptionsOfTheStoreAsFailures() {
         PublishStore broken = new PublishStore(
                 fakes.ports().store(),
-                new BrokenRetainedStore(),
+                new RetainedOrder(new BrokenRetainedStore(), Host.system()),
                 DevicePorts.NONE,
                 fakes.stalls,
                 fakes.meters,
@@ -373,31 +370,6 @@ final class PublishStoreTest {
         assertThat(hasFailed(append(broken, retained("m")))).isTrue();
         assertThat(isDone(append(broken, message("c", "a", "m", 0, true)))).isTrue();
         assertThat(broken.waitingPublishers()).isZero();
-    }
-
-    /** Plug-ins of an earlier build have such a store. */
-    @Test
-    void storeWithoutRevisionsRetainsMessagesAndWills() {
-        RetainedStore former = new RetainedStore() {
-            @Override
-            public CompletionStage<Long> put(Message message, Origin origin) {
-                return fakes.ports().retained().put(message, origin).thenApply(revision -> null);
-            }
-
-            @Override
-            public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
-                return fakes.ports().retained().find(filter, after, maxBytes);
-            }
-        };
-        PublishStore beside = new PublishStore(
-                fakes.ports().store(), former, DevicePorts.NONE, fakes.stalls, fakes.meters, true, Host.system());
-
-        assertThat(isDone(append(beside, retained("m")))).isTrue();
-        assertThat(isDone(appendWill(beside, new DueWill(claim("c"), WILL), false)))
-                .isTrue();
-
-        assertThat(stored()).containsExactly("m", "gone");
-        assertThat(found()).containsExactly(WILL.message(new ClientId("c")));
     }
 
     @Test

@@ -114,8 +114,4 @@ final class Qos2FromMemoryTest {
         return fakes.store.queue(fakes.store.queueOf(new TopicFilter("a")));
     }
 
-    @Test
-    void aMessageIsReadIfSessionsCannotStoreThatTheyHaveSentIt() {
-        assertSecondMessageFromMemory(false, () -> fakes.metadata.hasFormerFormats = true);
-    }
 }

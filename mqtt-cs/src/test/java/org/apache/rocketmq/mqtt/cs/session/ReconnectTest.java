@@ -226,6 +226,9 @@ final class ReconnectTest {
 
         TestClient next = move("here", "there");
         settle();
+        there.pass(Duration.ofSeconds(1));
+        there.pass(Duration.ofSeconds(3)); // it waits in vain for the end of the claim
+        settle();
         assertThat(next.received()).containsExactly(PRESENT);
     }
 

@@ -8,6 +8,7 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.subscribe;
 import static org.apache.rocketmq.mqtt.cs.Bytes.unsubscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,7 +134,7 @@ final class SessionEventsTest {
         assertThat(changes())
                 .containsExactly(
                         connected,
-                        new Subscribed(List.of(new Granted(new TopicFilter("a/+"), Qos.AT_LEAST_ONCE)), "somebody"),
+                        new Subscribed(List.of(new Granted(new TopicFilter("a/+"), Qos.AT_LEAST_ONCE, SubscriptionOptions.NONE)), "somebody"),
                         new Unsubscribed(List.of(new TopicFilter("a/+")), "somebody"),
                         new Disconnected(connected.connection(), "disconnect", "", null));
         assertThat(events).allMatch(event -> event.client().equals(C));
@@ -162,7 +163,7 @@ final class SessionEventsTest {
         assertThat(kinds()).containsExactly("Connected", "Subscribed", "Unsubscribed", "Subscribed");
         assertThat(changes())
                 .last()
-                .isEqualTo(new Subscribed(List.of(new Granted(new TopicFilter("a/+"), Qos.AT_MOST_ONCE)), "somebody"));
+                .isEqualTo(new Subscribed(List.of(new Granted(new TopicFilter("a/+"), Qos.AT_MOST_ONCE, SubscriptionOptions.NONE)), "somebody"));
     }
 
     @Test

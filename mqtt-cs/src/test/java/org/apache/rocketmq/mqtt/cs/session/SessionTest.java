@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -74,7 +74,7 @@ final class SessionTest {
 
     @Test
     void storesTheStartOfTheDirectQueueIfTheClaimHasNot() {
-        spied.answer("claim", any -> fakes.metadata.claim(DEVICE, false, null).thenApply(Sessions.Granted::new));
+        spied.answer("claim", any -> fakes.metadata.claim(DEVICE, false, null).thenApply(SessionStore.Granted::new));
         connect().drop();
         gateway.store("a/p2p/device", "direct", 1);
 

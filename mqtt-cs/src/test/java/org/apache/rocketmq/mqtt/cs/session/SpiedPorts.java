@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -8,13 +10,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
-import org.apache.rocketmq.mqtt.common.internal.port.HeldSends;
-import org.apache.rocketmq.mqtt.common.internal.port.LogCuts;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
-import org.apache.rocketmq.mqtt.common.internal.port.Wills;
-import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.cs.Ports;
 
@@ -27,17 +26,20 @@ final class SpiedPorts {
     private final Map<String, Function<Object[], Object>> answers = new HashMap<>();
 
     SpiedPorts(Ports usual) {
+        RetainedStore retained = spy(RetainedStore.class, usual.retained());
         this.ports = new Ports(
-                spy(MessageStore.class, usual.store(), HeldSends.class),
-                spy(LightQueues.class, usual.queues(), MemoryBudget.Provider.class, LogCuts.class),
+                spy(MessageStore.class, usual.store()),
+                spy(LightQueues.class, usual.queues()),
                 usual.routes(),
-                spy(Sessions.class, usual.sessions()),
-                spy(Wills.class, usual.wills()),
-                spy(RetainedStore.class, usual.retained()),
+                spy(SessionStore.class, usual.sessions()),
+                spy(WillStore.class, usual.wills()),
+                retained,
+new RetainedOrder(retained, Host.system()),
                 usual.retries(),
                 usual.authenticator(),
                 usual.authorizer(),
-                usual.meters(),
+                usual.memory(),
+usual.meters(),
                 usual.peers(),
                 usual.nodes(),
                 usual.pauses(),
@@ -59,10 +61,8 @@ final class SpiedPorts {
                 .toList();
     }
 
-    private <T> T spy(Class<T> port, Object store, Class<?>... further) {
-        Class<?>[] types = Arrays.copyOf(further, further.length + 1);
-        types[further.length] = port;
-        return port.cast(Proxy.newProxyInstance(port.getClassLoader(), types, (proxy, method, values) -> {
+    private <T> T spy(Class<T> port, Object store) {
+        return port.cast(Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, (proxy, method, values) -> {
             Object[] arguments = values == null ? new Object[0] : values;
             calls.computeIfAbsent(method.getName(), name -> new ArrayList<>()).add(arguments);
             Function<Object[], Object> answer = answers.get(method.getName());

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions.Occupied;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Occupied;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionState;

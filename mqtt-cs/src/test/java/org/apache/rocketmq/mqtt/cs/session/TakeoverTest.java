@@ -540,10 +540,8 @@ final class TakeoverTest {
         assertThat(stored()).containsExactly("first", "second");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aSlowSendHoldsUpItsRepetitionButNotTheConnack_MQTT_4_3_3_2(boolean hasFormerFormats) {
-        fakes.metadata.hasFormerFormats = hasFormerFormats;
+    @Test
+    void aSlowSendHoldsUpItsRepetitionButNotTheConnack_MQTT_4_3_3_2() {
         TestGateway second = new TestGateway(fakes, fakes.ports(there), TestSettings.defaults());
         TestClient young = repeatASlowSendAt(second);
 
@@ -727,10 +725,12 @@ final class TakeoverTest {
     @CsvSource({"true, 0", "false, 1"})
     void aReplacedConnectionWritesItsChangesItselfIfItsLeaseIsInDoubt(boolean isLeaseSure, int releases) {
         withAMessageInFlight();
+        fakes.claims.shut();
+        here.open().send(connect("MQTT", 4, 0, 0, text("c")));
         fakes.member.leaseIsSure(isLeaseSure);
         fakes.releases.shut();
 
-        assertThat(takeOver(1_000)).isNotDone();
+        fakes.claims.open();
         here.pass(Duration.ofMillis(100));
 
         assertThat(fakes.releases.size()).isEqualTo(releases);
@@ -849,7 +849,6 @@ final class TakeoverTest {
     @CsvSource({"false, false, 1", "false, true, 1", "true, false, 0"})
     void aReplacedConnectionLeavesItsEndInTheMetadataForAnotherNode(
             boolean isNextHere, boolean endsSession, int releases) {
-        fakes.keepsLateEnds = true;
         TestClient client = here.open();
         client.send(Bytes5.resume("c", Bytes5.sessionExpiry(60)));
         fakes.writes.shut();
@@ -888,8 +887,7 @@ final class TakeoverTest {
     }
 
     @Test
-    void inheritsFromAnOpenConnectionIfTheStoreDoesNotNameTheFencedClaim() {
-        fakes.metadata.hasFormerFormats = true;
+    void inheritsFromAnOpenConnection() {
         withAMessageInFlight().send(Bytes.pubAck(1));
 
         TestClient young = here.open();

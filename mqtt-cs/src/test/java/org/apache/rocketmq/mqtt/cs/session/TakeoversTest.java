@@ -130,7 +130,6 @@ final class TakeoversTest {
 
     @Test
     void waitsForTheChangesThatAnUnreachableGatewayLeavesInTheMetadata() {
-        fakes.keepsLateEnds = true;
         fakes.cluster.cut("here", "there");
         spied.answer("findLateEnd", any -> CompletableFuture.completedStage(Optional.empty()));
         CompletableFuture<LastChanges> last = takeOverFromThere();
@@ -141,20 +140,6 @@ final class TakeoversTest {
         passSeconds(1);
 
         assertThat(last).isCompletedWithValue(new LastChanges(OLD.epoch(), List.of(ACKNOWLEDGED)));
-    }
-
-    @Test
-    void waitsForTheLeaseOfAnUnreachableGatewayIfTheStoreAnnouncesNoClaims() {
-        spied.answer("announcesClaims", any -> false);
-        fakes.cluster.cut("here", "there");
-        CompletableFuture<LastChanges> last = takeOverFromThere();
-        passSeconds(10);
-        assertThat(last).isNotDone();
-
-        fakes.cluster.kill("there");
-        passSeconds(1);
-
-        assertThat(last).isCompletedWithValue(LastChanges.NONE);
     }
 
     @Test
@@ -170,13 +155,6 @@ final class TakeoversTest {
         takeovers.unwritten.claimed(OLD);
 
         assertThat(inherited(true, 0)).isCompletedWithValue(List.of());
-    }
-
-    @Test
-    void inheritsNothingFromAClosedConnectionIfTheStoreDoesNotNameTheFencedClaim() {
-        oldConnectionLeaves(List.of(ACKNOWLEDGED));
-
-        assertThat(inherited(true, Claimed.UNKNOWN)).isCompletedWithValue(List.of());
     }
 
     @Test

@@ -98,12 +98,4 @@ final class UnrecordedMessageTest {
         assertThat(storedInTheEnd()).isEmpty();
     }
 
-    @Test
-    void itIsStoredIfTheMetadataDoesNotNameTheFencedClaim() {
-        fakes.metadata.hasFormerFormats = true;
-        TestClient back = returns();
-
-        assertThat(storedInTheEnd()).containsExactly("once");
-        assertThat(back.received()).containsExactly("CONNACK 0");
-    }
 }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.internal.store.FirstWillAttempt;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -53,6 +53,9 @@ final class WillPublisherTest {
         fakes.member.leaseIsSure(isLeaseSure);
 
         device.drop();
+        assertThat(stored()).hasSize(1 - searches);
+        fakes.member.leaseIsSure(true);
+        gateway.pass(Duration.ofSeconds(1));
 
         assertThat(fakes.lookedFor).hasValue(searches);
         assertThat(stored()).containsExactly("offline");
@@ -88,7 +91,6 @@ final class WillPublisherTest {
 
     @Test
     void aWillThatHasFailedIsOfferedToTheClientsGatewayAndStaysDueThere() {
-        fakes.fencesWills = true;
         spied.answer("offerToClientsNode", any -> {
             fakes.foreignWills.add(DEVICE);
             return CompletableFuture.completedStage(null);
@@ -134,7 +136,6 @@ final class WillPublisherTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void messagesWaitForAWillThatAnotherGatewayStores(boolean wasDueHere) {
-        fakes.fencesWills = true;
         CompletableFuture<Void> storedElsewhere = new CompletableFuture<>();
         spied.answer("whenNotDue", any -> storedElsewhere);
         fakes.appends.breakDown();
@@ -149,7 +150,7 @@ final class WillPublisherTest {
                 "claim",
                 any -> fakes.metadata
                         .claim(DEVICE, true, null)
-                        .thenApply(claimed -> new Sessions.Granted(claimed, List.of(epoch))));
+                        .thenApply(claimed -> new SessionStore.Granted(claimed, List.of(epoch))));
 
         gateway.connect("device").send(Bytes.publish("status", "online"));
         gateway.pass(Duration.ofSeconds(1));

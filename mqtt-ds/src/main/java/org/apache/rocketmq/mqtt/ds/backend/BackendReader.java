@@ -20,7 +20,6 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.port.Meters;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable.RouteListener;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -77,7 +76,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
             TopicDirectory topics,
             QueueDirectory queues,
             Bookmarks bookmarks,
-            RetainedStore retained,
+            RetainedOrder retained,
             LightQueueDispatcher dispatcher,
             Scheduler scheduler,
             Meters meters) {
@@ -116,7 +115,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                         serviceTopics,
                         queues,
                         dispatcher,
-                        new RetainedMessageWriter(RetainedOrder.of(retained, cluster.host()), scheduler, meters),
+                        new RetainedMessageWriter(retained, scheduler, meters),
                         receipts,
                         routed),
                 BackendContext.PullTerms.of(

@@ -294,11 +294,6 @@ public final class Broker {
         return isForgotten;
     }
 
-    /** Whether an operator should look after the broker, even if this gateway has never used it. */
-    public boolean needsAttention() {
-        return !isForgotten && (isLeftOut() || !isListed());
-    }
-
     /** An operator removed the broker for good, unless the name server lists it again. */
     void forget() {
         isForgotten = true;

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -21,8 +21,8 @@ public final class Boundaries implements BucketUse.Follower {
     private final Map<Broker, BoundaryAgreement> agreements = new ConcurrentHashMap<>();
 
     /**
-     * @param budget names of light queues at a broker that keeps them in its heap; 0 for no limit. The gateway follows the
-     *     boundaries that others set in any case
+     * The gateway follows the boundaries that others set also if it has no {@link Cluster#nameBudget}.
+     *
      * @param mayAnnounce whether all gateways seem to run
      */
     public Boundaries(
@@ -30,10 +30,9 @@ public final class Boundaries implements BucketUse.Follower {
             Bookmarks bookmarks,
             String node,
             RouteCopy runs,
-            int budget,
             BooleanSupplier mayAnnounce,
             Scheduler scheduler) {
-        this.context = new BoundaryAgreement.Context(cluster, bookmarks, node, runs, budget, mayAnnounce, scheduler);
+        this.context = new BoundaryAgreement.Context(cluster, bookmarks, node, runs, mayAnnounce, scheduler);
     }
 
     private BoundaryAgreement of(Broker broker) {
@@ -58,9 +57,7 @@ public final class Boundaries implements BucketUse.Follower {
 
     @Override
     public void onAsked(String queue) {
-        if (context.budget() > 0) {
-            context.cluster().onLightQueueRequest(queue);
-        }
+        context.cluster().onLightQueueRequest(queue);
     }
 
     @Override

@@ -14,7 +14,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.host.SharedRequest;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -79,7 +79,6 @@ final class BoundaryAgreement {
             Bookmarks bookmarks,
             String node,
             RouteCopy runs,
-            int budget,
             BooleanSupplier mayAnnounce,
             Scheduler scheduler) {}
 
@@ -92,7 +91,7 @@ final class BoundaryAgreement {
         this.bookmarkOfBuckets = bookmark + "/buckets";
         this.bookmarkOfBudget = bookmark + "/budget";
         this.bookmarkOfWithdrawals = bookmark + "/withdrawals";
-        this.isExpected = context.budget > 0;
+        this.isExpected = context.cluster.nameBudget() > 0;
         this.listed = new BucketReaders(context.bookmarks, bookmark, context.node, context.runs);
         this.owner = task -> context.scheduler.after(0, task);
         this.expiryCheckedNanos = broker.host().nanos() - EXPIRY_CHECK_NANOS;
@@ -109,6 +108,7 @@ final class BoundaryAgreement {
 
     void learn(Map<String, Long> loaded) {
         long value = loaded.getOrDefault(bookmark, BucketUse.NONE);
+        state.setFirstBudget(loaded.getOrDefault(bookmarkOfBudget, 0L));
         if (loaded.containsKey(bookmarkOfBudget) || loaded.containsKey(bookmarkOfBuckets)) {
             isExpected = true;
         }
@@ -143,7 +143,8 @@ final class BoundaryAgreement {
         if (!broker.mayGetBoundary()) {
             return CompletableFuture.completedStage(null);
         }
-        long due = context.budget == 0 ? 0 : context.cluster.wideBucketsDue(broker, context.budget);
+        long budget = context.cluster.nameBudget();
+        long due = context.cluster.wideBucketsDue(broker);
         long buckets = due > 0 ? due : loaded.getOrDefault(bookmarkOfBuckets, 0L); // of a withdrawn announcement
         if (buckets > 0 && context.mayAnnounce.getAsBoolean()) {
             // Messages would wait for ever at a broker that refuses markers.
@@ -153,9 +154,9 @@ final class BoundaryAgreement {
                             Map.of(bookmark, BucketUse.NONE),
                             Map.of(bookmark, ANNOUNCED, bookmarkOfBuckets, buckets))));
         }
-        CompletionStage<?> recorded = context.budget == 0 || loaded.containsKey(bookmarkOfBudget)
+        CompletionStage<?> recorded = budget == 0 || loaded.containsKey(bookmarkOfBudget)
                 ? CompletableFuture.completedStage(null)
-                : context.bookmarks.saveIf(Map.of(), Map.of(bookmarkOfBudget, (long) context.budget));
+                : context.bookmarks.saveIf(Map.of(), Map.of(bookmarkOfBudget, budget));
         return listed.enter(loaded).thenCombine(recorded, (entered, saved) -> null);
     }
 

@@ -4,12 +4,10 @@ package org.apache.rocketmq.mqtt.ds.bucket;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
@@ -22,35 +20,25 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A sender sets a bookmark, and writes to buckets when each of the {@link BucketReaders} has seen it or lost its lease. A
  * reader in doubt reads the buckets too, which is always correct. The use never ends, because buckets keep their messages.
- *
- * <p>Stores of plug-ins have no such list. With them, a sender also waits for longer than a reader
- * trusts the absence of the bookmark. Thread-safe.
+ * Thread-safe.
  */
 public final class BucketUse implements AutoCloseable {
 
     static final String BOOKMARK = "buckets/use";
-    static final long TRUSTED_MILLIS = 2_500;
-
     private static final Logger LOG = LoggerFactory.getLogger(BucketUse.class);
     private static final long POLL_MILLIS = 1_000;
     private static final long URGENT_POLL_MILLIS = 100;
-    private static final long WAIT_MILLIS = 3_000;
-
     // Values of the bookmark.
     static final long NONE = -1;
     private static final long ANNOUNCED = 1;
     private static final long KNOWN_TO_ALL = 2;
 
     private final Bookmarks bookmarks;
-    private final @Nullable BucketReaders readers;
+    private final BucketReaders readers;
     private final Scheduler scheduler;
-    private final LongSupplier nanoClock;
     private final AtomicBoolean isAsking = new AtomicBoolean();
     private final AtomicBoolean isAnnouncing = new AtomicBoolean();
     private final AtomicBoolean isPollPlanned = new AtomicBoolean();
-    private volatile long unusedUntilNanos;
-    private volatile boolean isTimed = true;
-    private volatile boolean hasWaited;
     private volatile BooleanSupplier isNeeded = () -> false;
     private volatile boolean hasBegun;
     private volatile boolean mayWrite;
@@ -70,20 +58,16 @@ public final class BucketUse implements AutoCloseable {
         CompletionStage<Boolean> follow(CompletionStage<Map<String, Long>> loading);
     }
 
-    /** @param runs null if the store does not tell which runs of gateways have ended */
     public BucketUse(
             Bookmarks bookmarks,
             String node,
-            @Nullable RouteCopy runs,
+            RouteCopy runs,
             @Nullable Follower follower,
-            Scheduler scheduler,
-            LongSupplier nanoClock) {
+            Scheduler scheduler) {
         this.bookmarks = bookmarks;
         this.follower = follower;
-        this.readers = runs == null ? null : new BucketReaders(bookmarks, BOOKMARK, node, runs);
+        this.readers = new BucketReaders(bookmarks, BOOKMARK, node, runs);
         this.scheduler = scheduler;
-        this.nanoClock = nanoClock;
-        this.unusedUntilNanos = nanoClock.getAsLong();
     }
 
     void onAsked(String queue) {
@@ -105,8 +89,7 @@ public final class BucketUse implements AutoCloseable {
 
     /** Whether it is certain that no gateway has written to a bucket until now. */
     public boolean isUnused() {
-        return (readers == null || readers.isListed())
-                && (!isTimed || unusedUntilNanos - nanoClock.getAsLong() > 0)
+        return readers.isListed()
                 && !hasBegun;
     }
 
@@ -127,13 +110,11 @@ public final class BucketUse implements AutoCloseable {
         if (!mayWrite && isNeeded.getAsBoolean()) {
             begin();
         }
-        long asked = nanoClock.getAsLong();
-        boolean needsTime = readers == null;
         CompletionStage<Map<String, Long>> loading = Stages.invoke(() -> bookmarks.load(BOOKMARK));
         CompletionStage<Boolean> followed =
                 follower == null ? CompletableFuture.completedStage(false) : follower.follow(loading);
         loading.thenCompose(loaded ->
-                        loaded.containsKey(BOOKMARK) ? onUsed(loaded, needsTime) : onUnused(loaded, needsTime, asked))
+                        loaded.containsKey(BOOKMARK) ? onUsed(loaded) : readers.enter(loaded).<Void>thenApply(done -> null))
                 .thenCombine(followed, (done, isUrgent) -> isUrgent)
                 .whenComplete((isUrgent, fault) -> {
                     if (fault != null) {
@@ -149,38 +130,25 @@ public final class BucketUse implements AutoCloseable {
                 });
     }
 
-    private CompletionStage<Void> onUnused(Map<String, Long> loaded, boolean needsTime, long askedNanos) {
-        unusedUntilNanos = askedNanos + TimeUnit.MILLISECONDS.toNanos(TRUSTED_MILLIS);
-        isTimed = needsTime;
-        return readers == null
-                ? CompletableFuture.completedStage(null)
-                : readers.enter(loaded).thenApply(done -> null);
-    }
-
-    private CompletionStage<Void> onUsed(Map<String, Long> loaded, boolean needsTime) {
+    private CompletionStage<Void> onUsed(Map<String, Long> loaded) {
         hasBegun = true;
         if (loaded.getOrDefault(BOOKMARK, NONE) == KNOWN_TO_ALL) {
             mayWrite = true;
         }
-        CompletionStage<Boolean> left =
-                readers == null ? CompletableFuture.completedStage(true) : readers.leave(loaded);
-        return left.thenAccept(allRead -> {
-            if (allRead && !mayWrite && (hasWaited || !needsTime)) {
+        return readers.leave(loaded).thenAccept(allRead -> {
+            if (allRead && !mayWrite) {
                 onKnownToAll();
             }
         });
     }
 
-    /** Makes {@link #mayWrite} true after a few seconds.  */
+    /** Makes {@link #mayWrite} true when all readers have seen the bookmark. */
     void begin() {
         if (!isAnnouncing.getAndSet(true)) {
             change(NONE, ANNOUNCED).whenComplete((isFirst, fault) -> {
                 if (fault == null) {
                     hasBegun = true;
-                    scheduler.after(WAIT_MILLIS, () -> {
-                        hasWaited = true;
-                        poll();
-                    });
+                    scheduler.after(URGENT_POLL_MILLIS, this::poll);
                 } else {
                     LOG.warn("messages wait: the use of buckets cannot be stored: {}", fault.toString());
                     scheduler.after(POLL_MILLIS, () -> isAnnouncing.set(false));

@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.port.RouteLookup;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -52,7 +51,7 @@ public final class InterestedNodes implements RouteListener {
         if (client != null) {
             routes.others(client, node);
         } else if (hashed) {
-            RouteLookup.of(routes).othersOfUnlisted(node);
+            routes.othersOfUnlisted(node);
         }
     }
 

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.port.RouteLookup;
+import org.apache.rocketmq.mqtt.common.port.RouteLookup;
 import org.apache.rocketmq.mqtt.common.internal.store.RouteCheck;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public record QueueDirectory(RouteTable routes, boolean hasPrivateP2p) {
 
     public RouteLookup lookup() {
-        return RouteLookup.of(routes);
+        return routes;
     }
 
     /** Whether the routes of a topic and of further queues are known. Asks for all that are not: see {@link RouteLookup}. */

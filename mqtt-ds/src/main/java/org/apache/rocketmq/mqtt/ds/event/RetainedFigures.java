@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.event;
 
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -24,20 +23,15 @@ import org.jspecify.annotations.Nullable;
  * @param figures texts by topic, without {@link SystemTopics#FIGURES}
  */
 record RetainedFigures(RetainedStore store, Supplier<CompletionStage<Map<String, String>>> figures)
-        implements RetainedStore, RetainedOrder.OrderedStore {
+        implements RetainedStore {
     @Override
-    public RetainedOrder order(RetainedStore bean, Host host) {
-        return RetainedOrder.of(store, host);
+    public CompletionStage<Put> put(Message message, Origin origin, @Nullable Precedence precedence) {
+        return store.put(message, origin, precedence);
     }
 
     @Override
-    public CompletionStage<Long> put(Message message, Origin origin) {
-        return store.put(message, origin);
-    }
-
-    @Override
-    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
-        return find(filter, after, maxBytes, 0);
+    public int sequenceOf(TopicName topic) {
+        return store.sequenceOf(topic);
     }
 
     @Override

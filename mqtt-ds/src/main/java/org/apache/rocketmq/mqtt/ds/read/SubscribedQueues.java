@@ -20,8 +20,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.ExpectedResumes;
-import org.apache.rocketmq.mqtt.common.internal.port.LogCuts;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.internal.port.Offer;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -33,7 +32,6 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
-import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.LightQueues.Interest;
 import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -61,7 +59,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The light queues with subscribers on this node, read at a broker from the first message on. Thread-safe. */
 public final class SubscribedQueues
-        implements LightQueues, BrokerListener, MemoryBudget.Provider, LogCuts, ExpectedResumes {
+        implements LightQueues, BrokerListener {
 
     private static final int END_REQUESTS_PER_MINUTE = 600;
     private static final int EARLY_QUEUES = 1_024;
@@ -171,7 +169,6 @@ public final class SubscribedQueues
         meters.gauge("mqtt_window_bytes", memory::used);
     }
 
-    @Override
     public MemoryBudget memory() {
         return context.memory().budget;
     }
@@ -255,11 +252,6 @@ public final class SubscribedQueues
     public Interest watch(QueueName queue, StartPoint from, QueueListener listener, Executor executor) {
         SubscribedQueue.Subscriber subscriber = new SubscribedQueue.Subscriber(from, false, listener, executor);
         return interest(join(queue, subscriber), subscriber);
-    }
-
-    @Override
-    public Interest resume(QueueName queue, StartPoint from, QueueListener listener, Executor executor) {
-        return resume(queue, from, Map.of(), listener, executor);
     }
 
     @Override

@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.port.HeldSends;
+import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.internal.store.RouteCheck;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.store.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -29,7 +29,6 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
-import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
@@ -56,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * Stores each message once, under its parent topic; the broker indexes it in the light queues of all matching filters.
  * The messages of each publisher keep their order; those of different publishers are sent in parallel. Any thread.
  */
-public final class LmqMessageStore implements MessageStore, HeldSends {
+public final class LmqMessageStore implements MessageStore {
 
     private final Host host;
     private final SendSettings settings;

@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.HeldSends;
+import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.internal.OwnerLoop;
@@ -32,7 +32,7 @@ final class SendBarrier implements LayoutSwitch {
     /** Null unless messages are held. Changed under this. */
     private volatile @Nullable CompletableFuture<Void> finished;
 
-    /** See {@link HeldSends#afterHold}. Changed under this. */
+    /** See {@link MessageStore#afterHold}. Changed under this. */
     private volatile CompletableFuture<Void> afterHold = CompletableFuture.completedFuture(null);
 
     private record Work(CompletableFuture<?> done, Runnable start) {}

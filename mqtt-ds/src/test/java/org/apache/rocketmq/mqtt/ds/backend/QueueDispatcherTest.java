@@ -3,6 +3,10 @@ package org.apache.rocketmq.mqtt.ds.backend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
+import org.apache.rocketmq.mqtt.common.port.Overridden;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,9 +24,9 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.sysflag.MessageSysFlag;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.Precedence;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder.Put;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore.Put;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -1006,12 +1010,13 @@ final class QueueDispatcherTest {
                 new SharedReaders((topic, has) -> direct != null, topic -> CompletableFuture.completedStage(null)));
         if (direct != null) {
             RetainedOrder order = new RetainedOrder(
-                    (message, origin, precedence) -> {
-                        rules.add(precedence.rule());
-                        retainedAt.add(((Origin.Backend) origin).storedAtMillis());
+                    Overridden.of(RetainedStore.class, new InMemoryMetadata(new InMemoryRoutes()), "put", put -> {
+Message message = (Message) put[0];
+rules.add(((Precedence) put[2]).rule());
+                        retainedAt.add(((Origin.Backend) put[1]).storedAtMillis());
                         return CompletableFuture.completedStage(
                                 new Put(message.topic().value().equals("t/outdated") ? 0 : retainedAt.size(), false));
-                    },
+}),
                     broker.host());
             DirectMessageHandler other = new DirectMessageHandler(
                     handler.topics(),

@@ -5,11 +5,11 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.apache.rocketmq.mqtt.ds.LaggingRoutes;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -57,7 +57,7 @@ final class LightQueueCallsTest {
                     Brokers.unavailable(),
                     new CountingMeters()),
             TestClusters.NO_HOOKS);
-    private final AtomicLong nanos = new AtomicLong();
+    private final LaggingRoutes runs = new LaggingRoutes(new InMemoryRoutes());
     private final Broker broker = new Broker(Host.system(), "broker-a", master.address(), null);
 
     @BeforeEach
@@ -218,14 +218,15 @@ final class LightQueueCallsTest {
     }
 
     private LightQueue lightQueue() {
+        runs.run = 1;
         BucketUse buckets = new BucketUse(
-                new InMemoryMetadata(new InMemoryRoutes()), "n", null, null, new DelayedTasks(), nanos::get);
+                new InMemoryMetadata(new InMemoryRoutes()), "n", runs, null, new DelayedTasks());
         buckets.poll();
         return new LightQueue(calls, buckets, broker, new QueueName(QUEUE), (queue, offset, response) -> {});
     }
 
     private void doubtThatBucketsAreUnused() {
-        nanos.addAndGet(SECONDS.toNanos(60));
+        runs.hasAllFilters = false;
     }
 
     private static void lacksQueues(ScriptedServer server) {

@@ -69,7 +69,7 @@ final class BoundaryAgreementTest implements Bookmarks {
         agreement = new BoundaryAgreement(
                 broker,
                 new BoundaryAgreement.Context(
-                        cluster, this, "here", new LaggingRoutes(new InMemoryRoutes()), 0, () -> true, scheduler));
+                        cluster, this, "here", new LaggingRoutes(new InMemoryRoutes()), () -> true, scheduler));
         set(Map.of(BOOKMARK, 0L, BOOKMARK + "/buckets", 16L, GENERATION, broker.logGeneration()));
     }
 

@@ -10,14 +10,13 @@ import org.apache.rocketmq.mqtt.ds.LaggingRoutes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The clock of the reader stands still. */
 final class BucketUseTest {
 
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
     private final LaggingRoutes runs = new LaggingRoutes(new InMemoryRoutes());
     private final DelayedTasks timers = new DelayedTasks();
-    private final BucketUse reader = new BucketUse(metadata, "reader", runs, null, timers, () -> 0);
-    private final BucketUse sender = new BucketUse(metadata, "sender", runs, null, timers, () -> 0);
+    private final BucketUse reader = new BucketUse(metadata, "reader", runs, null, timers);
+    private final BucketUse sender = new BucketUse(metadata, "sender", runs, null, timers);
 
     @BeforeEach
     void announce() {

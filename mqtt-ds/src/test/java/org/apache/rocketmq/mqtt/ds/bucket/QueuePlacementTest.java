@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 final class QueuePlacementTest {
 
+    private int gateways;
     private static final String QUIET = "%LMQ%dev%1%cmd%";
     private static final String BUSY = "%LMQ%dev%+%state%";
 
@@ -90,9 +91,9 @@ final class QueuePlacementTest {
         assertThat(indexed(QUIET)).isEqualTo(QUIET);
         assertThat(reader.isUnused()).isTrue();
 
-        nanos += TimeUnit.MILLISECONDS.toNanos(BucketUse.TRUSTED_MILLIS);
-        assertThat(reader.isUnused()).as("although it has heard nothing").isFalse();
-        assertThat(gateway().mayWrite()).isFalse();
+        assertThat(gateway().mayWrite()).as("before the reader knows").isFalse();
+        reader.poll();
+        assertThat(reader.isUnused()).isFalse();
         delayed.run();
 
         assertThat(placement.beginBucketsIfDue()).isFalse();
@@ -176,7 +177,7 @@ final class QueuePlacementTest {
     }
 
     private BucketUse gateway() {
-        BucketUse use = new BucketUse(metadata, "n", null, null, delayed, () -> nanos);
+        BucketUse use = new BucketUse(metadata, "n" + gateways++, new InMemoryRoutes(), null, delayed);
         use.poll();
         return use;
     }

@@ -61,6 +61,16 @@ final class PeerOutboxTest {
         public boolean isLinked(String node) {
             return isLinked;
         }
+
+    @Override
+    public boolean hasStopped(String node) {
+        return false;
+    }
+
+    @Override
+    public List<String> withoutLease() {
+        return List.of();
+    }
     }
 
     private PeerOutbox outbox() {

@@ -55,7 +55,7 @@ final class RecipientsTest {
             true,
             new ReadSettings("dispatch", "notices", Duration.ofSeconds(1), 1 << 20),
             cluster,
-            new BucketUse(metadata, "own", null, null, scheduler, () -> 0),
+            new BucketUse(metadata, "own", new InMemoryRoutes(), null, scheduler),
             new RecentBursts(),
             filter -> CompletableFuture.completedStage(null),
             QueueReader.Replication.NOT_AWAITED,

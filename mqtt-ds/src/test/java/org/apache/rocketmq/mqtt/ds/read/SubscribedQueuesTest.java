@@ -112,7 +112,7 @@ final class SubscribedQueuesTest {
     @Test
     void aResumedSubscriberGetsWhatItsReaderLackedWhenTheMasterIsBack() {
         entries = List.of(900L);
-        try (Interest interest = queues.resume(QUEUE, StartPoint.EARLIEST, queue -> {}, Runnable::run)) {
+        try (Interest interest = queues.resume(QUEUE, StartPoint.EARLIEST, Map.of(), queue -> {}, Runnable::run)) {
             SharedQueueReader reader = awaitRead(interest);
             entries = List.of(900L, 950L);
 

@@ -42,7 +42,7 @@ final class UnannouncedMessagesTest {
     private final ScriptedServer server = new ScriptedServer();
     private final Cluster cluster =
             TestClusters.of(List.of(server.address()), TestSettings.OPEN, metadata, scheduler, meters);
-    private final BucketUse buckets = new BucketUse(metadata, "n", null, null, scheduler, () -> 0);
+    private final BucketUse buckets = new BucketUse(metadata, "n", new InMemoryRoutes(), null, scheduler);
     private final SubscribedQueues queues = new SubscribedQueues(
             "n",
             true,

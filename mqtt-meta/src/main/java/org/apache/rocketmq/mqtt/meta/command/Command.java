@@ -8,8 +8,8 @@ import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
-import org.apache.rocketmq.mqtt.common.internal.port.Precedence;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -44,7 +44,7 @@ public sealed interface Command {
      * @param expirySeconds as in {@link ClaimRequest}. Null if the gateway does not know MQTT 5.0: then a
      *     clean claim stores no session, any other keeps it for the longest time, and the result has no parts of 5.0
      * @param holder null for operators and groups, and while gateways of earlier releases run
-     * @param approvedEpoch see {@link Sessions#claim}
+     * @param approvedEpoch see {@link SessionStore#claim}
      */
     record ClaimSession(
             ClientId client,
@@ -64,7 +64,7 @@ public sealed interface Command {
                 @Nullable Will will,
                 Map<QueueName, StartPoint> positions,
                 @Nullable Long expirySeconds) {
-            this(client, node, clean, will, positions, expirySeconds, null, Sessions.NO_EPOCH);
+            this(client, node, clean, will, positions, expirySeconds, null, SessionStore.NO_EPOCH);
         }
 
         public ClaimSession by(Person person, long approved) {

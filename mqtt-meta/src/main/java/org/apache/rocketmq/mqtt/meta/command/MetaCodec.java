@@ -22,8 +22,8 @@ import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.internal.codec.PeerCodecs;
 import org.apache.rocketmq.mqtt.common.internal.codec.Union;
-import org.apache.rocketmq.mqtt.common.internal.port.Precedence;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -477,7 +477,7 @@ public final class MetaCodec {
                 .add(
                         13,
                         Result.Occupied.class,
-                        record(Sessions.Occupied.class, CLAIM, PERSON, STATE, WILL_5.optional(), TEXT.optional()),
+                        record(SessionStore.Occupied.class, CLAIM, PERSON, STATE, WILL_5.optional(), TEXT.optional()),
                         NUMBER)
                 .add(14, Result.OverQuota.class, QUOTA_REFUSAL)
                 .add(15, Result.NotWritten.class, SMALL.list())

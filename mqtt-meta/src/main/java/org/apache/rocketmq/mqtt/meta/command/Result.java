@@ -4,12 +4,11 @@ package org.apache.rocketmq.mqtt.meta.command;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.jspecify.annotations.Nullable;
 
 /** The result of a {@link Command}. */
@@ -22,7 +21,7 @@ public sealed interface Result {
 
     record Done() implements Result {}
 
-    /** @param dueWills see {@link Sessions.Granted} */
+    /** @param dueWills see {@link SessionStore.Granted} */
     record Claimed(SessionStore.Claimed outcome, List<Long> dueWills, boolean addsRoutes) implements Result {
         public Claimed(SessionStore.Claimed outcome, List<Long> dueWills) {
             this(outcome, dueWills, false);
@@ -53,7 +52,7 @@ public sealed interface Result {
     }
 
     /** Nothing changed, because the client id belongs to another user. The parts are as in {@link #ofClaim}. */
-    record Occupied(Sessions.Occupied session, long parts) implements Result {}
+    record Occupied(SessionStore.Occupied session, long parts) implements Result {}
 
     static Result ofClaim(SessionStore.Claimed outcome, long parts) {
         return ofClaim(outcome, parts, List.of());

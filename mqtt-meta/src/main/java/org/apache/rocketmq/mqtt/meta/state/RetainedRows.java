@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
-import org.apache.rocketmq.mqtt.common.internal.port.Precedence;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicName;

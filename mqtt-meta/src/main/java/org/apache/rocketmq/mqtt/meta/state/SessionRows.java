@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongFunction;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReservedKeys;
@@ -155,7 +155,7 @@ record SessionRows(
                 || (holder != null
                         && next.user().equals(holder.user())
                         && next.rules().equals(holder.rules()))
-                || command.approvedEpoch() == Sessions.ANY_EPOCH
+                || command.approvedEpoch() == SessionStore.ANY_EPOCH
                 || command.approvedEpoch() == before.epoch()
                 || before.hasExpired(transaction.nowMillis)) {
             return null;
@@ -172,7 +172,7 @@ record SessionRows(
             return null;
         }
         return new Result.Occupied(
-                new Sessions.Occupied(
+                new SessionStore.Occupied(
                         new Claim(command.client(), before.epoch()), before.holder(), stored.state(), will, node),
                 stored.parts());
     }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -89,7 +90,7 @@ final class LateRoutesTest {
         member.start(PATIENCE);
         quick = join("quick", new Link());
         slow = join("slow", slowLink);
-        copy = (RouteCopy) slow.routes();
+        copy = slow.routes();
         slowLink.open = new CompletableFuture<>();
     }
 
@@ -110,7 +111,7 @@ final class LateRoutesTest {
 
     @Test
     void routesWaitForANodeWithALeaseButWritesDoNot() {
-        Claim claim = done(quick.sessions().claim(CLIENT, false, null)).claim();
+        Claim claim = done(quick.sessions().claim(Claims.of(CLIENT, false, null))).claim();
         TopicFilter stored = new TopicFilter("stored");
         CompletionStage<Void> added = quick.routes().add(FILTER);
         CompletionStage<Void> written = quick.sessions()
@@ -134,7 +135,7 @@ final class LateRoutesTest {
     @Test
     void routeIsGrantedWhenTheLeaseOfTheSlowNodeEnds() {
         long run = copy.run();
-        RouteCopy other = (RouteCopy) quick.routes();
+        RouteCopy other = quick.routes();
         CompletionStage<Void> added = quick.routes().add(FILTER);
         assertThat(copy.hasAllFilters()).isTrue();
         assertThat(done(other.hasEnded("slow", run))).isFalse();
@@ -183,7 +184,7 @@ final class LateRoutesTest {
 
     @Test
     void catchingUpBringsAClientThatHasJustConnectedElsewhere() {
-        assertThat(done(quick.sessions().claim(CLIENT, true, null)).isPresent()).isFalse();
+        assertThat(done(quick.sessions().claim(Claims.of(CLIENT, true, null))).isPresent()).isFalse();
         assertThat(done(copy.catchUp())).isFalse();
         assertThat(slow.routes().hasPeer(CLIENT)).isFalse();
 

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.Wills;
+import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -87,7 +88,7 @@ final class NodeLeaseTest {
         node.wills().listen(told::add);
         Will will = new Will(new TopicName("will"), Payload.ofUtf8("gone"), Qos.AT_LEAST_ONCE, false);
         Claim claim =
-                done(node.sessions().claim(new ClientId("dev-1"), false, will)).claim();
+                done(node.sessions().claim(Claims.of(new ClientId("dev-1"), false, will))).claim();
         done(node.routes().add(new TopicFilter("t/+")));
 
         expireAll();
@@ -96,7 +97,7 @@ final class NodeLeaseTest {
         Awaitility.await().untilAsserted(() -> assertThat(matches("t/x")).containsExactly(new TopicFilter("t/+")));
         Throwable fault = catchThrowable(() -> done(node.sessions().write(claim, List.of())));
         assertThat(GatewayException.of(fault).category()).isEqualTo(Category.REFUSED);
-        assertThat(done(node.sessions().claim(new ClientId("dev-1"), false, null))
+        assertThat(done(node.sessions().claim(Claims.of(new ClientId("dev-1"), false, null)))
                         .isPresent())
                 .isTrue();
     }
@@ -154,14 +155,14 @@ final class NodeLeaseTest {
     private void claimManyWithWills() {
         Will will = new Will(new TopicName("will"), Payload.of(new byte[500]), Qos.AT_LEAST_ONCE, false); // some pages
         done(Stages.all(IntStream.range(0, MANY)
-                .mapToObj(i -> node.sessions().claim(new ClientId("dev-" + i), true, will))
+                .mapToObj(i -> node.sessions().claim(Claims.of(new ClientId("dev-" + i), true, will)))
                 .toList()));
     }
 
     /** @return the wills that needed no search */
     private List<DueWill> publishWills() {
         List<DueWill> firstAttempts = new CopyOnWriteArrayList<>();
-        Wills untried = (Wills) node.wills();
+        WillStore untried = (WillStore) node.wills();
         node.wills().listen(will -> {
             if (untried.takeFirstAttempt(will) && !untried.takeFirstAttempt(will)) {
                 firstAttempts.add(will);

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -107,7 +108,7 @@ final class NodesAndDutiesTest {
         List<DueWill> told = new CopyOnWriteArrayList<>();
         first.wills().listen(told::add);
         Will will = new Will(new TopicName("will"), Payload.ofUtf8("gone"), Qos.AT_LEAST_ONCE, false);
-        done(second.sessions().claim(new ClientId("c"), true, will));
+        done(second.sessions().claim(Claims.of(new ClientId("c"), true, will)));
         done(second.routes().add(new TopicFilter("t")));
 
         done(second.nodes().leave());

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -181,7 +182,7 @@ final class UpgradeTest {
         members = new MemberFormats(Map.of("a:1", 7, "b:1", 6), List.of());
         Metadata gateway = start("new");
         var claim = gateway.sessions()
-                .claim(new ClientId("c"), false, null)
+                .claim(Claims.of(new ClientId("c"), false, null))
                 .toCompletableFuture()
                 .join()
                 .claim();

@@ -52,7 +52,7 @@ final class CommandFormatTest {
 
         assertThat(bytesOf(new Command.Retain("n", message, 5, new Origin.Published(claim), false)))
                 .isEqualTo("1201" + retain + "0101630000000000000009");
-        assertThat(bytesOf(new Command.Retain("n", message, 5, new Origin.OfWill(claim), true)))
+        assertThat(bytesOf(new Command.Retain("n", message, 5, new Origin.OfWill(claim, 0, false), true)))
                 .isEqualTo("1202" + retain + "0201630000000000000009");
         assertThat(bytesOf(new Command.Retain("n", message, 5, new Origin.Backend(5), false)))
                 .isEqualTo("1201" + retain + "03");

@@ -187,7 +187,7 @@ public final class Samples {
         long atMillis = random.nextInt(1000);
         Origin origin = switch (random.nextInt(3)) {
             case 0 -> new Origin.Published(claim());
-            case 1 -> new Origin.OfWill(claim());
+            case 1 -> new Origin.OfWill(claim(), 0, false);
             default -> new Origin.Backend(atMillis);
         };
         return new Command.Retain(node(), message(), atMillis, origin, random.nextBoolean());

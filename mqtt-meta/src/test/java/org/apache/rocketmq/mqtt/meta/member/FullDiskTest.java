@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -189,13 +189,13 @@ final class FullDiskTest {
     }
 
     private static CompletionStage<Claim> connect(Metadata node, String client) {
-        return ((Sessions) node.sessions())
+        return ((SessionStore) node.sessions())
                 .claim(
                         new ClaimRequest(new ClientId(client), false, 1_000, null, Map.of()),
                         new Person(new ClientId(client), "", ""),
-                        Sessions.ANY_EPOCH,
+                        SessionStore.ANY_EPOCH,
                         () -> true)
-                .thenApply(answer -> ((Sessions.Granted) answer).claimed().claim());
+                .thenApply(answer -> ((SessionStore.Granted) answer).claimed().claim());
     }
 
     private static CompletionStage<Long> retain(Metadata node, Claim claim, String topic, String payload) {

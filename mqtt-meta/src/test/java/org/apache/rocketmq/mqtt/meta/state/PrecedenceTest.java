@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.apache.rocketmq.mqtt.common.internal.port.Precedence;
-import org.apache.rocketmq.mqtt.common.internal.port.Precedence.Rule;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence.Rule;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -189,7 +189,7 @@ final class PrecedenceTest extends StateTestBase {
     }
 
     private long will(Claim claim, Rule rule, long endedAt) {
-        return retain(claim, "offline", new Origin.OfWill(claim), new Precedence(rule, endedAt))
+        return retain(claim, "offline", new Origin.OfWill(claim, 0, false), new Precedence(rule, endedAt))
                 .revision();
     }
 

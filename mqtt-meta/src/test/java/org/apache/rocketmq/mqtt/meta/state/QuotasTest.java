@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -66,7 +66,7 @@ final class QuotasTest extends StateTestBase {
         return writer.apply(
                 node,
                 new Command.ClaimSession(client, node, expirySeconds == 0, will, Map.of(), expirySeconds)
-                        .by(new Person(client, user, ""), Sessions.ANY_EPOCH));
+                        .by(new Person(client, user, ""), SessionStore.ANY_EPOCH));
     }
 
     private Claim connected(String user, String id, long expirySeconds) {
@@ -177,7 +177,7 @@ final class QuotasTest extends StateTestBase {
         Timetable.Entry entry = new Timetable.Entry("id", "key", "a", 0, message, false, new Person(A, "ann", ""));
         writer.done("n1", new Command.AddTimed("delayed", entry, Timetable.Quota.NONE));
         writer.apply("n1", new Command.EndSession("n1", claim, List.of()));
-        assertRefused(RETAINED_BYTES, retain(message, new Origin.OfWill(claim)));
+        assertRefused(RETAINED_BYTES, retain(message, new Origin.OfWill(claim, 0, false)));
         writer.done("n1", new Command.WillPublished(claim));
 
         connected("bob", "a", 0);

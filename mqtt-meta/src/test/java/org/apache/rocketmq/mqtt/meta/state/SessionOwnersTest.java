@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -45,7 +45,7 @@ final class SessionOwnersTest extends StateTestBase {
         return ((Result.Claimed) send(command)).outcome().claim();
     }
 
-    private Sessions.Occupied occupied(Command command) {
+    private SessionStore.Occupied occupied(Command command) {
         return ((Result.Occupied) send(command)).session();
     }
 
@@ -85,7 +85,7 @@ final class SessionOwnersTest extends StateTestBase {
     @Test
     void aSessionOfAnEarlierReleaseShowsOnlyItsFilters() {
         storeSession(RESUME);
-        Sessions.Occupied found = occupied(RESUME.by(OTHER, 0));
+        SessionStore.Occupied found = occupied(RESUME.by(OTHER, 0));
         assertThat(found.holder()).isNull();
         assertThat(found.state().subscriptions()).containsOnlyKeys(new TopicFilter("f"));
     }

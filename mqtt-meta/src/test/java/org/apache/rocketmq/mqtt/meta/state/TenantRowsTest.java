@@ -21,7 +21,7 @@ import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.port.Receipts;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -81,7 +81,7 @@ final class TenantRowsTest extends StateTestBase {
         return writer.apply(
                 "n1",
                 new Command.ClaimSession(client, "n1", false, will, Map.of(), 60L)
-                        .by(new Person(client, tenant.qualify(user), ""), Sessions.ANY_EPOCH));
+                        .by(new Person(client, tenant.qualify(user), ""), SessionStore.ANY_EPOCH));
     }
 
     private Claim connected(Tenant tenant, String user, String id) {

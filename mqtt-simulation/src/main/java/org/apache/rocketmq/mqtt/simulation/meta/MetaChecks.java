@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
@@ -121,7 +121,7 @@ final class MetaChecks {
 
     private void checkLease(Gateway gateway) {
         Nodes nodes = gateway.metadata.nodes();
-        long run = ((RouteCopy) gateway.metadata.routes()).run();
+        long run = gateway.metadata.routes().run();
         if (nodes.isLeaseSure()
                 && cluster.nodes().stream()
                         .noneMatch(node -> node.name().equals(nodes.self())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +22,6 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.SessionRoutes;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -184,8 +184,8 @@ final class FurtherGroupsTest {
         forFleet(
                 gateway,
                 (metadata, i) -> metadata.sessions()
-                        .claim(device(i), false, will)
-                        .thenCompose(claimed -> SessionRoutes.of(metadata.routes(), claimed.claim())
+                        .claim(Claims.of(device(i), false, will))
+                        .thenCompose(claimed -> metadata.routes().ofSession(claimed.claim())
                                 .add(filterOf(i))
                                 .thenCompose(added -> retain(metadata, claimed.claim(), i, "online"))
                                 .thenCompose(retained -> metadata.sessions().end(claimed.claim(), List.of()))
@@ -324,14 +324,14 @@ final class FurtherGroupsTest {
     void aClientWithoutASessionChangesItsGroupAfterItsWill() {
         Will will = new Will(new TopicName("w"), Payload.EMPTY, Qos.AT_LEAST_ONCE, true);
         Gateway gateway = connectInRoot(will);
-        Claimed clean = call(gateway, metadata -> metadata.sessions().claim(device(0), true, null));
+        Claimed clean = call(gateway, metadata -> metadata.sessions().claim(Claims.of(device(0), true, null)));
         call(gateway, metadata -> metadata.sessions().release(clean.claim(), List.of()));
         world.runFor(Duration.ofSeconds(10));
 
         CompletableFuture<Claimed> next = call(
                 gateway,
                 metadata -> CompletableFuture.completedStage(
-                        metadata.sessions().claim(device(0), true, null).toCompletableFuture()));
+                        metadata.sessions().claim(Claims.of(device(0), true, null)).toCompletableFuture()));
         world.runFor(Duration.ofSeconds(1));
 
         assertThat(next).isNotDone();
@@ -346,7 +346,7 @@ final class FurtherGroupsTest {
         Runnable root = groups.get(Homes.ROOT).backUp();
         stop(before);
         world.runFor(Duration.ofSeconds(5));
-        Claim clean = call(gateway, metadata -> metadata.sessions().claim(device(0), true, null))
+        Claim clean = call(gateway, metadata -> metadata.sessions().claim(Claims.of(device(0), true, null)))
                 .claim();
         call(gateway, metadata -> retain(metadata, clean, 0, ""));
         call(gateway, metadata -> metadata.sessions().release(clean, List.of()));
@@ -365,7 +365,7 @@ final class FurtherGroupsTest {
     @ValueSource(booleans = {true, false})
     void aGroupThatLacksWhatHasMovedThereIsRefusedUntilTheRootIsRestoredToo(boolean isSession) {
         Gateway before = start(0);
-        Claim claim = call(before, metadata -> metadata.sessions().claim(device(0), !isSession, null))
+        Claim claim = call(before, metadata -> metadata.sessions().claim(Claims.of(device(0), !isSession, null)))
                 .claim();
         call(
                 before,
@@ -474,7 +474,7 @@ final class FurtherGroupsTest {
     void aHomeForgetsTheClientsThatHaveEndedInTheRoot() {
         Gateway before = start(0);
         Gateway gateway = start(0, 1);
-        Claim clean = call(gateway, metadata -> metadata.sessions().claim(device(0), true, null))
+        Claim clean = call(gateway, metadata -> metadata.sessions().claim(Claims.of(device(0), true, null)))
                 .claim();
         stop(before);
         world.runFor(Duration.ofSeconds(5));
@@ -490,7 +490,7 @@ final class FurtherGroupsTest {
     private Gateway connectInRoot(Will will) {
         Gateway before = start(0);
         Gateway gateway = start(0, 1);
-        Claim claim = call(gateway, metadata -> metadata.sessions().claim(device(0), false, will))
+        Claim claim = call(gateway, metadata -> metadata.sessions().claim(Claims.of(device(0), false, will)))
                 .claim();
         call(gateway, metadata -> metadata.sessions().write(claim, List.of(subscription(filterOf(0)))));
         stop(before);
@@ -549,7 +549,7 @@ final class FurtherGroupsTest {
         forFleet(
                 gateway,
                 (metadata, i) -> metadata.sessions()
-                        .claim(device(i), false, null)
+                        .claim(Claims.of(device(i), false, null))
                         .thenCompose(claimed -> {
                             assertThat(claimed.state().subscriptions()).containsOnlyKeys(filterOf(i));
                             assertThat(Homes.ofEpoch(claimed.claim().epoch())).isEqualTo(Homes.of(device(i), count));
@@ -561,7 +561,7 @@ final class FurtherGroupsTest {
         forFleet(
                 gateway,
                 (metadata, i) -> metadata.sessions()
-                        .claim(device(i), false, null)
+                        .claim(Claims.of(device(i), false, null))
                         .thenCompose(claimed -> retain(metadata, claimed.claim(), i, "old")
                                 .thenCompose(revision -> metadata.sessions()
                                         .release(claimed.claim(), List.of(subscription(filterOf(i)))))));
@@ -619,7 +619,7 @@ final class FurtherGroupsTest {
     }
 
     private Claimed claim(Gateway gateway, ClientId client) {
-        return call(gateway, metadata -> metadata.sessions().claim(client, false, null));
+        return call(gateway, metadata -> metadata.sessions().claim(Claims.of(client, false, null)));
     }
 
     private <T> T call(Gateway gateway, Function<Metadata, CompletionStage<T>> operation) {

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.simulation.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +16,6 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -182,7 +182,7 @@ final class MetaGroupTest {
                     .thenRun(() -> granted(gateway, filter))
                     .toCompletableFuture());
             calls.add(gateway.sessions()
-                    .claim(new ClientId("c"), false, null)
+                    .claim(Claims.of(new ClientId("c"), false, null))
                     .thenCompose(claimed -> gateway.sessions().write(claimed.claim(), List.of()))
                     .toCompletableFuture());
             calls.add(gateway.bookmarks().save("duty", Map.of("b", 1L)).toCompletableFuture());
@@ -192,7 +192,7 @@ final class MetaGroupTest {
             granted.add(filter);
             for (Metadata other : gateways) {
                 if (subscriber.nodes().isLeaseSure()
-                        && ((RouteCopy) other.routes()).hasAllFilters()
+                        && other.routes().hasAllFilters()
                         && !other.routes().mayHave(filter)) {
                     world.fail(
                             "late_route",

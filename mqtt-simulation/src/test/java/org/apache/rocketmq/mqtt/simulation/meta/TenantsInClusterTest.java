@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.simulation.meta;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -295,7 +296,7 @@ final class TenantsInClusterTest {
         Message state = new Message(
                 ACME.qualify(new TopicName("cars/" + device)), Payload.ofUtf8("on"), Qos.AT_LEAST_ONCE, true, client);
         return metadata.sessions()
-                .claim(client, false, null)
+                .claim(Claims.of(client, false, null))
                 .thenCompose(claimed -> metadata.retained().put(state, new Origin.Published(claimed.claim())));
     }
 }

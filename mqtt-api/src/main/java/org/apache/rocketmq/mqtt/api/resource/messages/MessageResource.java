@@ -24,7 +24,6 @@ import org.apache.rocketmq.mqtt.api.resource.clients.ClientOperations.TopicReque
 import org.apache.rocketmq.mqtt.api.resource.clients.GroupFindings;
 import org.apache.rocketmq.mqtt.api.resource.clients.Groups;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.port.RouteLookup;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
@@ -118,7 +117,7 @@ public record MessageResource(
     private CompletionStage<SubscriberPage> subscribers(Request request) {
         TopicName topic = Request.parse("topic", request.required("topic"), TopicName::new, "a topic");
         int limit = request.limit();
-        return RouteLookup.of(routeTable).require(topic).thenCompose(known -> subscribers(topic, limit));
+        return routeTable.require(topic).thenCompose(known -> subscribers(topic, limit));
     }
 
     private CompletionStage<SubscriberPage> subscribers(TopicName topic, int limit) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource.messages;
 
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +58,24 @@ final class FakeRocketMq implements MessageStore, MessageArchive {
     @Override
     public CompletionStage<Void> append(Message message) {
         throw new UnsupportedOperationException("the API stores each message once");
+    }
+
+    @Override
+    public CompletionStage<Void> append(Message message, PublishHistory history) {
+        return append(message);
+    }
+
+    @Override
+    public void checkSize(Message message) {}
+
+    @Override
+    public boolean isAnnouncing(ClientId publisher) {
+        return false;
+    }
+
+    @Override
+    public CompletionStage<Void> afterHold() {
+        return CompletableFuture.completedStage(null);
     }
 
     @Override

@@ -4,6 +4,8 @@ package org.apache.rocketmq.mqtt.api.resource.messages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
+import org.apache.rocketmq.mqtt.common.port.Overridden;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +60,7 @@ final class PublisherTest {
 
     private Publisher newPublisher() {
         return new Publisher(
-                PublishStore.forBackends(rocketMq, retained, DevicePorts.NONE, Host.system()),
+                PublishStore.forBackends(rocketMq, new RetainedOrder(retained, Host.system()), DevicePorts.NONE, Host.system()),
                 rocketMq,
                 new TopicActivity(() -> 0),
                 new FakeTimetable(),
@@ -142,19 +144,9 @@ final class PublisherTest {
 
     @Test
     void failsIfAMessageOfQos0CannotBeRetained() {
-        RetainedStore away = new RetainedStore() {
-            @Override
-            public CompletionStage<Long> put(Message message, Origin origin) {
-                return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "no answer"));
-            }
-
-            @Override
-            public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
-                return retained.find(filter, after, maxBytes);
-            }
-        };
+        RetainedStore away = Overridden.of(RetainedStore.class, retained, "put", any -> CompletableFuture.failedStage(new GatewayException(Category.RETRY, "no answer")));
         Publisher without = new Publisher(
-                PublishStore.forBackends(rocketMq, away, DevicePorts.NONE, Host.system()),
+                PublishStore.forBackends(rocketMq, new RetainedOrder(away, Host.system()), DevicePorts.NONE, Host.system()),
                 rocketMq,
                 new TopicActivity(() -> 0),
                 new FakeTimetable(),

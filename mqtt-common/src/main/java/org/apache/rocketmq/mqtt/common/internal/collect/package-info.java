@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Collections for all modules, also for the values of the model. Not for plug-ins. */
+/** Collections for all modules, also for the values of the model. */
 @NullMarked
 package org.apache.rocketmq.mqtt.common.internal.collect;
 

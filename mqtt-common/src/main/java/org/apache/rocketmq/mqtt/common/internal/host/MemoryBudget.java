@@ -6,7 +6,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
-import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.jspecify.annotations.Nullable;
 
@@ -48,18 +47,6 @@ public final class MemoryBudget {
         GROUPS,
         /** Messages of AMQP transactions until they are stored. They displace cached messages. */
         TRANSACTIONS
-    }
-
-    /** A store that counts its own messages in a budget, which the sessions then share. */
-    public interface Provider {
-        MemoryBudget memory();
-    }
-
-    /** The budget of the store, or a new one if it has none. */
-    public static MemoryBudget of(LightQueues queues, Meters meters) {
-        return queues instanceof Provider provider
-                ? provider.memory()
-                : ofGateway(Runtime.getRuntime().maxMemory() / 8, meters);
     }
 
     public MemoryBudget(long limit, Meters meters) {

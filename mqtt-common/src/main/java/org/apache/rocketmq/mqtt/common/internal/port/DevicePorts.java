@@ -15,9 +15,9 @@ public record DevicePorts(
         TopicAdmission topics,
         BacklogLimits backlogs,
         Tenants tenants) {
-    private static final Unavailable MISSING = new Unavailable("a gateway whose parts no plug-in replaces");
+    private static final Unavailable MISSING = new Unavailable("a gateway that serves clients");
 
-    /** For parts that a plug-in creates with a constructor of an earlier release. Refuses everything. */
+    /** Refuses everything; for the warm-up. */
     public static final DevicePorts NONE = new DevicePorts(MISSING, MISSING, MISSING, ReplyProofs.local());
 
     /** Without quotas, limits for backlogs and tenants. */

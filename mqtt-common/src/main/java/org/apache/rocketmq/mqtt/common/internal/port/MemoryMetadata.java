@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.port;
 
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import java.util.function.BooleanSupplier;
+import java.util.Set;
+import java.util.Collection;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,20 +42,46 @@ public final class MemoryMetadata implements SessionStore, WillStore, RetainedSt
     private final Map<String, Long> numbers = new TreeMap<>(); // guarded by this
 
     @Override
-    public CompletionStage<Claimed> claim(ClientId client, boolean clean, @Nullable Will will) {
-        Claim claim = new Claim(client, epochs.incrementAndGet());
-        if (will != null) {
-            wills.put(claim, will);
+    public CompletionStage<Claimed> claim(ClaimRequest request) {
+        Claim claim = new Claim(request.client(), epochs.incrementAndGet());
+        if (request.will() != null) {
+            wills.put(claim, request.will());
         }
-        SessionState stored = clean ? null : sessions.putIfAbsent(client, SessionState.EMPTY);
+        SessionState fresh = SessionState.EMPTY.withMissing(request.positions());
+        SessionState stored = request.cleanStart() ? null : sessions.putIfAbsent(request.client(), fresh);
         return CompletableFuture.completedStage(
-                new Claimed(claim, stored != null, stored == null ? SessionState.EMPTY : stored, null, null));
+                new Claimed(claim, stored != null, stored == null ? fresh : stored, null, null, 0));
+    }
+
+    @Override
+    public CompletionStage<Answer> claim(ClaimRequest request, Person holder, long approvedEpoch, BooleanSupplier isWanted) {
+        return claim(request).thenApply(Granted::new);
+    }
+
+    @Override
+    public CompletionStage<Claimed> claimForOperator(ClaimRequest request) {
+        return claim(request);
+    }
+
+    @Override
+    public CompletionStage<Void> claimsKnownToAll() {
+        return CompletableFuture.completedStage(null);
     }
 
     @Override
     public CompletionStage<Void> write(Claim claim, List<SessionChange> changes) {
         sessions.computeIfPresent(claim.client(), (client, state) -> state.after(changes));
         return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public CompletionStage<Set<Integer>> writeTaken(Claim claim, List<SessionChange> changes) {
+        return write(claim, changes).thenApply(written -> Set.of());
+    }
+
+    @Override
+    public Pack newPack() {
+        return this::writeTaken;
     }
 
     @Override
@@ -62,6 +97,31 @@ public final class MemoryMetadata implements SessionStore, WillStore, RetainedSt
     }
 
     @Override
+    public CompletionStage<Optional<List<SessionChange>>> findLateEnd(Claim fenced) {
+        return CompletableFuture.completedStage(Optional.empty());
+    }
+
+    @Override
+    public CompletionStage<Void> delayWill(Claim claim, Duration delay) {
+        return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public CompletionStage<Void> park(Claim claim, List<SessionChange> last, Payload seal, Duration patience) {
+        return Stages.failed(Category.REFUSED, "connections of the warm-up do not move");
+    }
+
+    @Override
+    public CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
+        return Stages.failed(Category.REFUSED, "connections of the warm-up do not move");
+    }
+
+    @Override
+    public boolean keepsRoutes(Collection<TopicFilter> filters) {
+        return false;
+    }
+
+    @Override
     public void onLoss(Runnable listener) {}
 
     @Override
@@ -73,13 +133,44 @@ public final class MemoryMetadata implements SessionStore, WillStore, RetainedSt
     }
 
     @Override
-    public CompletionStage<Long> put(Message message, Origin origin) {
-        return CompletableFuture.completedStage(1L);
+    public boolean takeFirstAttempt(DueWill will) {
+        return false;
     }
 
     @Override
-    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
-        return CompletableFuture.completedStage(new Page(List.of(), null));
+    public CompletionStage<Void> discard(Claim claim) {
+        wills.remove(claim);
+        return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public CompletionStage<Boolean> isDueHere(Claim claim) {
+        return CompletableFuture.completedStage(true);
+    }
+
+    @Override
+    public CompletionStage<Void> offerToClientsNode(Claim ended) {
+        return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public CompletionStage<Void> whenNotDue(Claim ended) {
+        return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public CompletionStage<Put> put(Message message, Origin origin, @Nullable Precedence precedence) {
+        return CompletableFuture.completedStage(new Put(1, false));
+    }
+
+    @Override
+    public int sequenceOf(TopicName topic) {
+        return 0;
+    }
+
+    @Override
+    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
+        return CompletableFuture.completedStage(new Page(List.of(), null, 0));
     }
 
     @Override

@@ -11,10 +11,9 @@ import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.common.port.RouteTable;
 
 /** Routes for the warm-up of a gateway: the filters of a few clients, each with one subscriber. Safe for any thread. */
-public final class MemoryRoutes implements RouteTable {
+public final class MemoryRoutes extends LocalRoutes {
 
     private final Set<TopicFilter> filters = ConcurrentHashMap.newKeySet();
     private final List<RouteListener> listeners = new CopyOnWriteArrayList<>();
@@ -35,6 +34,11 @@ public final class MemoryRoutes implements RouteTable {
     @Override
     public void match(TopicName topic, Consumer<TopicFilter> found) {
         filters.stream().filter(filter -> filter.matches(topic)).forEach(found);
+    }
+
+    @Override
+    public boolean mayHave(TopicFilter filter) {
+        return filters.contains(filter);
     }
 
     @Override

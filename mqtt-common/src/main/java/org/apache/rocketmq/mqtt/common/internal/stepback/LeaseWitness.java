@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.internal.port.LeaseNotices;
 import org.apache.rocketmq.mqtt.common.internal.port.PeerService;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.Peers;

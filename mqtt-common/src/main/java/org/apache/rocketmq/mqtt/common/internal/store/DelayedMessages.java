@@ -47,7 +47,7 @@ public record DelayedMessages(
     public CompletionStage<Void> add(Message message, String key, boolean mayBePublished, @Nullable Person author) {
         String fault = SpecialTopics.faultOf(message.topic(), host);
         DelayedTopic delayed = DelayedTopic.parse(message.topic());
-        if (fault != null || delayed == null) { // a will of an earlier release was never checked
+        if (fault != null || delayed == null) { // a stored will may be older than this check
             return Stages.failed(Category.REFUSED, "topic: " + fault);
         }
         long now = host.millis();

@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.Delays;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
-import org.apache.rocketmq.mqtt.common.internal.port.Precedence;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.internal.port.PublisherSteps;
 import org.apache.rocketmq.mqtt.common.internal.port.Receipts;
 import org.apache.rocketmq.mqtt.common.internal.port.ReplyProofs;
@@ -29,7 +29,6 @@ import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -58,7 +57,6 @@ public final class PublishStore {
 
     private final Host host;
     private final MessageStore store;
-    private final RetainedStore retained;
     private final RetainedOrder order;
     private final PauseDetector pauses;
     private final Delays delays;
@@ -122,18 +120,18 @@ public final class PublishStore {
     /** @param hasStatistics whether gateways publish figures of the cluster */
     public PublishStore(
             MessageStore store,
-            RetainedStore retained,
+            RetainedOrder order,
             DevicePorts devices,
             PauseDetector pauses,
             Meters meters,
             boolean hasStatistics,
             Host host) {
-        this(store, retained, devices, pauses, meters::discard, hasStatistics, host);
+        this(store, order, devices, pauses, meters::discard, hasStatistics, host);
     }
 
     private PublishStore(
             MessageStore store,
-            RetainedStore retained,
+            RetainedOrder order,
             DevicePorts devices,
             PauseDetector pauses,
             Function<String, Counter> discarded,
@@ -141,8 +139,7 @@ public final class PublishStore {
             Host host) {
         this.host = host;
         this.store = store;
-        this.retained = retained;
-        this.order = RetainedOrder.of(retained, host);
+        this.order = order;
         this.pauses = pauses;
         this.delays = devices.delays();
         this.receipts = devices.receipts();
@@ -160,9 +157,9 @@ public final class PublishStore {
      * For messages of {@link Origin.Backend}. Their callers learn of each failure, so nothing is dropped, and no other
      * gateway stores them while this process is paused.
      */
-    public static PublishStore forBackends(MessageStore store, RetainedStore retained, DevicePorts devices, Host host) {
+    public static PublishStore forBackends(MessageStore store, RetainedOrder order, DevicePorts devices, Host host) {
         return new PublishStore(
-                store, retained, devices, new PauseDetector(host::nanos), reason -> amount -> {}, false, host);
+                store, order, devices, new PauseDetector(host::nanos), reason -> amount -> {}, false, host);
     }
 
     /** The number of publishers with messages that wait for a retained message. */
@@ -394,7 +391,7 @@ public final class PublishStore {
      * older message, and so none of the client's next connection.
      */
     private CompletionStage<Message> retainByTime(Message message, long atMillis) {
-        return Stages.invoke(() -> retained.put(ReceiptRequest.removeFrom(message), new Origin.Backend(atMillis)))
+        return Stages.invoke(() -> order.store().put(ReceiptRequest.removeFrom(message), new Origin.Backend(atMillis)))
                 .thenApply(none -> message);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.store;
 
+import org.apache.rocketmq.mqtt.common.port.RetainedStore.Put;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,7 +20,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.PeerService;
-import org.apache.rocketmq.mqtt.common.internal.port.Precedence;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -44,15 +45,12 @@ public final class RetainedOrder {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetainedOrder.class);
     private static final Backoff PAUSES = new Backoff(50, 250);
-    /** For plug-ins of an earlier build, whose {@link RetainedStore} returns no revisions. */
-    private static final long LOWEST_REVISION = 1;
-
     private static final PeerService<Question, Boolean> FINISH_EARLIER = new PeerService<>(
             Peers.Service.EARLIER_RETAINED,
             Codec.record(Question.class, Codec.TEXT.as(TopicName::new, TopicName::value), Codec.I64),
             Codec.FLAG);
 
-    private final Store store;
+    private final RetainedStore store;
     private final Host host;
     private final Map<TopicName, Topic> topics = new HashMap<>();
     /** The writes of each publisher that have no answer of the store. */
@@ -60,26 +58,6 @@ public final class RetainedOrder {
 
     private long begun;
     private volatile @Nullable Cluster cluster;
-
-    /** A {@link RetainedStore} that has an order. */
-    public interface OrderedStore {
-        /** @param bean this store, or a proxy of a plug-in for it, which must see the writes */
-        RetainedOrder order(RetainedStore bean, Host host);
-    }
-
-    @FunctionalInterface
-    public interface Store {
-        /** See {@link RetainedStore#put}. */
-        CompletionStage<Put> put(Message message, Origin origin, Precedence precedence);
-
-        /** Calls for topics with the same number take effect in their order. */
-        default int sequenceOf(TopicName topic) {
-            return 0;
-        }
-    }
-
-    /** @param followsOther whether the replaced message may be stored later than this one */
-    public record Put(long revision, boolean followsOther) {}
 
     public record Question(TopicName topic, long revision) {}
 
@@ -107,19 +85,14 @@ public final class RetainedOrder {
         }
     }
 
-    public RetainedOrder(Store store, Host host) {
+    public RetainedOrder(RetainedStore store, Host host) {
         this.store = store;
         this.host = host;
     }
 
-    /** With the store of a plug-in, no message waits. */
-    public static RetainedOrder of(RetainedStore store, Host host) {
-        return store instanceof OrderedStore owner
-                ? owner.order(store, host)
-                : new RetainedOrder(
-                        (message, origin, precedence) -> store.put(message, origin)
-                                .thenApply(revision -> new Put(revision == null ? LOWEST_REVISION : revision, false)),
-                        host);
+    /** For reads, and for writes that need no order. */
+    public RetainedStore store() {
+        return store;
     }
 
     /** To be called before the first connection to a peer. */
@@ -195,7 +168,7 @@ public final class RetainedOrder {
     }
 
     private void answered(Write write, Put put) {
-        CompletableFuture<Void> turn = put.followsOther ? new CompletableFuture<>() : null;
+        CompletableFuture<Void> turn = put.followsOther() ? new CompletableFuture<>() : null;
         CompletableFuture<Void> replaced = null;
         write.turn = turn;
         synchronized (this) {
@@ -203,10 +176,10 @@ public final class RetainedOrder {
                     write.publisher,
                     (same, all) -> all.count == 1 ? null : new Unanswered(all.sequence, all.count - 1));
             Topic writes = topics.get(write.topic);
-            if (writes != null && writes.unanswered.remove(write) && put.revision > 0) {
-                write.revision = put.revision;
+            if (writes != null && writes.unanswered.remove(write) && put.revision() > 0) {
+                write.revision = put.revision();
                 writes.unstored.add(write);
-                if (turn != null && (writes.deciding == null || writes.deciding.revision < put.revision)) {
+                if (turn != null && (writes.deciding == null || writes.deciding.revision < put.revision())) {
                     replaced = writes.deciding == null ? null : writes.deciding.turn;
                     writes.deciding = write;
                 }
@@ -217,7 +190,7 @@ public final class RetainedOrder {
             replaced.complete(null);
         }
         if (turn != null) {
-            await(new Question(write.topic, put.revision), turn);
+            await(new Question(write.topic, put.revision()), turn);
         }
     }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.store;
 
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.port.PublisherSteps;
-import org.apache.rocketmq.mqtt.common.internal.port.RouteLookup;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -23,19 +23,17 @@ import org.jspecify.annotations.Nullable;
 public final class RouteCheck {
 
     private final RouteTable routes;
-    private final RouteLookup lookup;
     private final @Nullable RouteCopy copy;
     private final PublisherSteps held = new PublisherSteps();
 
     public RouteCheck(RouteTable routes) {
         this.routes = routes;
-        this.lookup = RouteLookup.of(routes);
         this.copy = RouteCopy.of(routes);
     }
 
     /** Whether the queues of a message may be chosen at once. */
     public boolean passes(Message message) {
-        return lookup.knows(message.topic()) && mayGoOn(message);
+        return routes.knows(message.topic()) && mayGoOn(message);
     }
 
     /**
@@ -46,11 +44,11 @@ public final class RouteCheck {
     public boolean passes(Message message, Consumer<TopicFilter> found) {
         TopicName topic = message.topic();
         ClientId addressee = topic.addressee();
-        if ((addressee != null && !lookup.knows(addressee)) || !mayGoOn(message)) {
+        if ((addressee != null && !routes.knows(addressee)) || !mayGoOn(message)) {
             return false;
         }
-        if (lookup.hasSummaries()) {
-            return lookup.matchIfKnown(topic, found);
+        if (routes.hasSummaries()) {
+            return routes.matchIfKnown(topic, found);
         }
         routes.match(topic, found);
         return true;
@@ -58,7 +56,7 @@ public final class RouteCheck {
 
     /** @param store is told whether this node has all routes for the message. It may assume more than exist */
     public CompletionStage<Void> hold(Message message, Function<Boolean, CompletionStage<Void>> store) {
-        boolean isKnown = lookup.knows(message.topic());
+        boolean isKnown = routes.knows(message.topic());
         // An assumed client proves nothing: an older answer may deny it before the queues are chosen.
         boolean hasAll =
                 copy == null || ((isKnown || message.topic().addressee() == null) && hasRoutes(message.topic()));
@@ -66,7 +64,7 @@ public final class RouteCheck {
                 message,
                 isKnown && hasAll
                         ? CompletableFuture.completedStage(true)
-                        : lookup.catchUp().thenApply(isLatest -> isLatest || hasAll),
+                        : routes.catchUp().thenApply(isLatest -> isLatest || hasAll),
                 store);
     }
 

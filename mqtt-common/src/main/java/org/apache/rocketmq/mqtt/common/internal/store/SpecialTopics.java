@@ -94,7 +94,7 @@ public final class SpecialTopics {
         return fault != null ? fault : faultOfLocal(Tenant.local(filter), offset);
     }
 
-    /** Also refuses a filter of another tenant, which an operator can name, or an earlier release has stored. */
+    /** Also refuses a filter of another tenant, which an operator can name, or a session from before tenants has stored. */
     public static @Nullable String faultOfSubscription(ClientId client, TopicFilter filter, @Nullable String offset) {
         String fault = faultOfSubscription(filter, offset);
         return fault != null || Tenant.of(filter).equals(Tenant.of(client))

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.store;
 
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
+import java.util.Map;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +59,16 @@ public record StoreQueues(Store store, Host host) implements LightQueues, Stored
     }
 
     @Override
+    public boolean refusesPulls(String broker) {
+        return false;
+    }
+
+    @Override
+    public List<StartPoint> cuts() {
+        return List.of();
+    }
+
+    @Override
     public CompletionStage<StartPoint> startPoint(TopicFilter filter) {
         return store.end();
     }
@@ -98,8 +110,13 @@ public record StoreQueues(Store store, Host host) implements LightQueues, Stored
     }
 
     @Override
-    public LightQueues.Interest resume(QueueName queue, StartPoint from, QueueListener listener, Executor executor) {
+    public LightQueues.Interest resume(QueueName queue, StartPoint from, Map<String, KnownEntry> known, QueueListener listener, Executor executor) {
         return store.watch(queue, from, listener, executor);
+    }
+
+    @Override
+    public boolean expectResume(QueueName queue, Map<String, KnownEntry> known) {
+        return false;
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.store;
 
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.store;
 
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -10,7 +11,6 @@ import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.PublisherSteps;
-import org.apache.rocketmq.mqtt.common.internal.port.RouteLookup;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -114,6 +114,12 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
         return false;
     }
 
+    /** Its logs never change. */
+    @Override
+    public CompletionStage<Void> afterHold() {
+        return CompletableFuture.completedStage(null);
+    }
+
     private CompletionStage<Void> publish(Message message, String id, boolean mayBeStored, BooleanSupplier permit) {
         return routeCheck.passes(message)
                 ? route(message, id, mayBeStored, permit, true)
@@ -155,7 +161,7 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
         String id = request.payload().utf8();
         return store.find(id)
                 .thenCompose(found -> found.filter(stored -> stored.queues().contains(LACKS_ROUTES))
-                        .map(stored -> RouteLookup.of(routes)
+                        .map(stored -> routes
                                 .require(stored.message().topic())
                                 .thenCompose(known -> complete(stored, id, permit)))
                         .orElse(CompletableFuture.completedStage(null)))

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 import org.apache.rocketmq.mqtt.common.internal.host.ManualHost;
 import org.apache.rocketmq.mqtt.common.internal.port.LeaseNotices;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;

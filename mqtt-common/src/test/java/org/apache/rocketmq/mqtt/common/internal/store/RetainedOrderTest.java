@@ -3,13 +3,16 @@ package org.apache.rocketmq.mqtt.common.internal.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.jspecify.annotations.Nullable;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.port.Precedence;
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder.Put;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore.Put;
 import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder.Write;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -23,9 +26,14 @@ final class RetainedOrderTest {
     private final List<CompletableFuture<Put>> puts = new ArrayList<>();
     /** Topics of different lengths are in different groups of the metadata. */
     private final RetainedOrder order = new RetainedOrder(
-            new RetainedOrder.Store() {
+            new RetainedStore() {
+    @Override
+    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
+        throw new AssertionError("the order reads nothing");
+    }
+
                 @Override
-                public CompletionStage<Put> put(Message message, Origin origin, Precedence precedence) {
+                public CompletionStage<Put> put(Message message, Origin origin, @Nullable Precedence precedence) {
                     puts.add(new CompletableFuture<>());
                     return puts.get(puts.size() - 1);
                 }

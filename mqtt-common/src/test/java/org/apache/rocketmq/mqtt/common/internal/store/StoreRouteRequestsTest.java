@@ -62,7 +62,7 @@ final class StoreRouteRequestsTest {
     private final RouteTable latest = copyOf(allRoutes, true);
     private final StoreWriter current = writer(latest);
     private final StoreRouteRequests duty =
-            new StoreRouteRequests(store, current, (RouteCopy) latest, bookmarks, new Scheduler() {
+            new StoreRouteRequests(store, current, latest, bookmarks, new Scheduler() {
                 @Override
                 public void after(long delayMillis, Runnable task) {
                     tasks.add(task);
@@ -153,7 +153,7 @@ final class StoreRouteRequestsTest {
     private static RouteTable copyOf(RouteTable known, boolean hasMetadata) {
         return (RouteTable) Proxy.newProxyInstance(
                 RouteTable.class.getClassLoader(),
-                new Class<?>[] {RouteTable.class, RouteCopy.class},
+                new Class<?>[] {RouteTable.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "canBeBehind" -> true;
                     case "hasAllFilters" -> hasMetadata;

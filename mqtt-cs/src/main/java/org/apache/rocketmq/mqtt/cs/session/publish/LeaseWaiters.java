@@ -1,23 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session.publish;
 
-import io.netty.util.concurrent.EventExecutor;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
-import org.apache.rocketmq.mqtt.cs.Timers;
 
 /** Wakes the connections that wait until the lease of this node is sure, one task for each. Safe for any thread. */
 public final class LeaseWaiters {
-
-    /**
-     * The nodes of a plug-in do not tell of renewals. See {@code LeaseWaitersTest#asksTheNodesOfAPlugInAgain}.
-     */
-    private static final long POLL_MILLIS = 100;
 
     /** From the last renewal to the first one at a new leader, on a busy host. */
     private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -33,7 +25,7 @@ public final class LeaseWaiters {
         this.host = host;
         this.renewedAtNanos = host.nanos() - ELECTION_NANOS;
         this.nodes = nodes;
-        LeaseRenewals.of(nodes).onRenewal(this::wakeAll);
+        nodes.onRenewal(this::wakeAll);
     }
 
     /**
@@ -47,14 +39,12 @@ public final class LeaseWaiters {
     /**
      * Returns true if the lease is sure. Otherwise the task runs once, on any thread, when it is worth asking again.
      */
-    boolean awaitSure(Runnable task, EventExecutor loop) {
+    boolean awaitSure(Runnable task) {
         if (nodes.isLeaseSure()) {
             return true;
         }
         synchronized (this) {
-            if (waiting.add(task) && LeaseRenewals.of(nodes).equals(LeaseRenewals.UNTOLD)) {
-                Timers.after(loop, POLL_MILLIS, () -> wake(task));
-            }
+            waiting.add(task);
         }
         // A renewal between the first check and the registration has not seen the task. If it is gone, it was woken.
         // (LeaseWaitersTest#seesARenewalThatComesBeforeTheTaskIsRegistered)

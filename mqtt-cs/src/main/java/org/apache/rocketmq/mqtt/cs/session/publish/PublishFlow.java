@@ -450,16 +450,13 @@ public final class PublishFlow {
      * second copy, and subscribers would get both. That cannot be while this connection has its client and its lease.
      * See {@code Qos2FromMemoryTest#aMessageIsReadIfItsClientMayHaveRepeatedIt}.
      * See {@code Qos2FromMemoryTest#aMessageIsReadIfTheLeaseMayHaveEnded}.
-     *
-     * <p>The sessions of subscribers must also be able to store that they have sent the message, or a crash would
-     * repeat it. Any thread. See {@code Qos2FromMemoryTest#aMessageIsReadIfSessionsCannotStoreThatTheyHaveSentIt}.
+     * Any thread.
      */
     private boolean allowsQos2FromMemory() {
         // The lease is asked first. If it is a new lease, the loss of the old lease is visible in the next line.
         return node.ports().nodes().isLeaseSure()
                 && !claim.hasLostLease()
-                && !permit.hasEnded()
-                && node.ports().sessions().storesSentAhead();
+                && !permit.hasEnded();
     }
 
     private CompletionStage<Void> store(Publish publish, Message message, PublishHistory present) {

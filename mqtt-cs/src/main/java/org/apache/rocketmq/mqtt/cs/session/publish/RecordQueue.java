@@ -122,7 +122,7 @@ final class RecordQueue {
     }
 
     private boolean awaitSureLease() {
-        return lease.awaitSure(wake, connection.executor());
+        return lease.awaitSure(wake);
     }
 
     /** Releases the held messages after the end of the connection, when its permit decides about them. */

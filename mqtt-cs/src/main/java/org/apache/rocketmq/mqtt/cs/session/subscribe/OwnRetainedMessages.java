@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session.subscribe;
 
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -13,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 record OwnRetainedMessages(RetainedStore store, ClientId client) implements RetainedStore {
 
     @Override
-    public CompletionStage<Long> put(Message message, Origin origin) {
-        return store.put(message, origin);
+    public CompletionStage<Put> put(Message message, Origin origin, @Nullable Precedence precedence) {
+        return store.put(message, origin, precedence);
     }
 
     @Override
-    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
-        return find(filter, after, maxBytes, 0);
+    public int sequenceOf(TopicName topic) {
+        return store.sequenceOf(topic);
     }
 
     @Override

@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.cs.session.subscribe;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.store.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -28,14 +27,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks permissions and limits before a client subscribes to a topic filter. Safe for any thread.
  */
-public record SubscribeChecks(Permissions permissions, int maxFilters, Sessions sessions, SubscriptionMemory memory) {
+public record SubscribeChecks(Permissions permissions, int maxFilters, SubscriptionMemory memory) {
     private static final Logger LOG = LoggerFactory.getLogger(SubscribeChecks.class);
 
     /** Characters of all filters in a persistent session, which must be read before the CONNACK. */
     private static final int MAX_STORED_CHARACTERS = 32 << 20;
-
-    /** The same if each change reads and writes the whole session. */
-    private static final int MAX_CHARACTERS_OF_WHOLE = 256 << 10;
 
     private static final int MAX_LOGGED = 3;
 
@@ -128,8 +124,8 @@ public record SubscribeChecks(Permissions permissions, int maxFilters, Sessions 
                 && canStore((long) characters + filter.value().length());
     }
 
-    private boolean canStore(long characters) {
-        return characters <= MAX_CHARACTERS_OF_WHOLE || (characters <= MAX_STORED_CHARACTERS && sessions.storesParts());
+    private static boolean canStore(long characters) {
+        return characters <= MAX_STORED_CHARACTERS;
     }
 
     /** Whether the client may have one more subscription, beside so many filters of so many characters. */

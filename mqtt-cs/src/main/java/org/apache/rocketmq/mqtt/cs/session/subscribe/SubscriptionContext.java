@@ -5,7 +5,6 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
-import org.apache.rocketmq.mqtt.common.internal.port.SessionRoutes;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -50,7 +49,7 @@ public record SubscriptionContext(
 
     /** Where the session adds and removes its routes. */
     RouteTable ownRoutes() {
-        return SessionRoutes.of(routes(), claim);
+        return routes().ofSession(claim);
     }
 
     SubscribeChecks checks() {

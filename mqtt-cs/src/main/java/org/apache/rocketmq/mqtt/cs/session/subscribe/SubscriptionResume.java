@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
-import org.apache.rocketmq.mqtt.common.internal.port.ExpectedResumes;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -58,7 +58,7 @@ public final class SubscriptionResume {
         if (state.subscriptions().size() > Slices.SIZE) {
             return; // its queues are resumed one after another
         }
-        ExpectedResumes store = ExpectedResumes.of(context.queues());
+        LightQueues store = context.queues();
         QueueName direct = context.queues().peerQueueOf(context.client().id());
         if (!store.expectResume(direct, state.knownEntriesOf(direct))) {
             return;

@@ -3,40 +3,25 @@ package org.apache.rocketmq.mqtt.cs.session.publish;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.embedded.EmbeddedChannel;
-import java.lang.reflect.Proxy;
-import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
+import org.apache.rocketmq.mqtt.common.port.Overridden;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.junit.jupiter.api.Test;
 
 final class LeaseWaitersTest {
 
-    private final EmbeddedChannel clock = new EmbeddedChannel();
+    private final InMemoryCluster.Member node = new InMemoryCluster().join("here");
     private final AtomicInteger woken = new AtomicInteger();
 
-    /** With the nodes of a plug-in, which only answer whether the lease is sure. */
-    private static LeaseWaiters waiters(BooleanSupplier isLeaseSure) {
-        Object nodes = Proxy.newProxyInstance(
-                Nodes.class.getClassLoader(),
-                new Class<?>[] {Nodes.class},
-                (proxy, method, values) -> isLeaseSure.getAsBoolean());
-        return new LeaseWaiters(Host.system(), (Nodes) nodes);
-    }
-
-    private void passASecond() {
-        clock.advanceTimeBy(1, TimeUnit.SECONDS);
-        clock.runPendingTasks();
-    }
-
     @Test
-    void asksTheNodesOfAPlugInAgain() {
-        assertThat(waiters(() -> false).awaitSure(woken::incrementAndGet, clock.eventLoop()))
-                .isFalse();
+    void aRenewalWakesATaskOnce() {
+        node.leaseIsSure(false);
+        assertThat(new LeaseWaiters(Host.system(), node).awaitSure(woken::incrementAndGet)).isFalse();
 
-        passASecond();
+        node.leaseIsSure(true);
+        node.leaseIsSure(true);
 
         assertThat(woken).hasValue(1);
     }
@@ -44,11 +29,12 @@ final class LeaseWaitersTest {
     @Test
     void seesARenewalThatComesBeforeTheTaskIsRegistered() {
         AtomicInteger questions = new AtomicInteger();
-        LeaseWaiters waiters = waiters(() -> questions.incrementAndGet() > 1);
+        LeaseWaiters waiters = new LeaseWaiters(
+                Host.system(), Overridden.of(Nodes.class, node, "isLeaseSure", none -> questions.incrementAndGet() > 1));
 
-        assertThat(waiters.awaitSure(woken::incrementAndGet, clock.eventLoop())).isTrue();
+        assertThat(waiters.awaitSure(woken::incrementAndGet)).isTrue();
 
-        passASecond();
+        node.leaseIsSure(true);
         assertThat(woken).hasValue(0);
     }
 }

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
-import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.ClusterState;
@@ -14,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The live nodes, as the {@code RoutePoller} last received them. Its thread calls the listeners. Reads never wait. */
-public final class MetaNodes implements Nodes, LeaseRenewals {
+public final class MetaNodes implements Nodes {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaNodes.class);
 

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -200,7 +200,7 @@ public final class NodeLease implements AutoCloseable {
         return isKept ? isHeld : isRenewed();
     }
 
-    /** See {@link LeaseRenewals#isLeaseUnchecked}. */
+    /** See {@link Nodes#isLeaseUnchecked}. */
     boolean isUnchecked() {
         return !isSure() && (wasSuspended() || isUnsureSinceSuspension) && joined && !hasLeft;
     }

@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
-import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -18,7 +17,7 @@ import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 
 /** Collects small writes of progress for a {@link Command.WriteProgress}, and sends others at once. For one thread. */
-final class ProgressPack implements Sessions.Pack {
+final class ProgressPack implements SessionStore.Pack {
 
     // Estimates in bytes.
     private static final int MAX_WRITE = 4 << 10;

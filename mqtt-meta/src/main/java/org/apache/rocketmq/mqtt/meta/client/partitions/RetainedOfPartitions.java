@@ -13,9 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.Precedence;
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder.Put;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -36,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps each retained message in the {@linkplain Homes home} of its topic. Until the partitions are settled, a write first moves
  * the present message there, and a read asks the earlier homes too. See ADR 046. Safe for any thread.
  */
-public final class RetainedOfPartitions implements RetainedStore, RetainedOrder.Store {
+public final class RetainedOfPartitions implements RetainedStore {
 
     private static final Comparator<TopicName> ORDER =
             Comparator.comparing(topic -> topic.value().getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
@@ -50,11 +48,6 @@ public final class RetainedOfPartitions implements RetainedStore, RetainedOrder.
         this.partitions = partitions;
         this.inUse = inUse;
         this.moved = meters.counter("mqtt_meta_moved", "kind", "retained");
-    }
-
-    @Override
-    public CompletionStage<Long> put(Message message, Origin origin) {
-        return put(message, origin, null).thenApply(Put::revision);
     }
 
     @Override
@@ -124,11 +117,6 @@ public final class RetainedOfPartitions implements RetainedStore, RetainedOrder.
                             .done(new Command.DropRetained(topic, (Result.Copied) outcome.result()), Category.RETRY)
                             .thenRun(moved::increment);
                 });
-    }
-
-    @Override
-    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
-        return find(filter, after, maxBytes, 0);
     }
 
     @Override

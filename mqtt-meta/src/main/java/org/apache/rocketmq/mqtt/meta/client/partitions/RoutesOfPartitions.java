@@ -13,8 +13,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.SessionRoutes;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -26,7 +24,7 @@ import org.apache.rocketmq.mqtt.meta.client.stores.MetaRouteTable;
  * The routes of all partitions as one table. A route exists if any partition has it. Reads go through the partitions in ascending order,
  * as sessions do, so they cannot miss the route of one that moves. Safe for any thread.
  */
-public final class RoutesOfPartitions implements RouteTable, RouteCopy, SessionRoutes {
+public final class RoutesOfPartitions implements RouteTable {
 
     private final Partitions partitions;
     private final MetaRouteTable root;
@@ -39,8 +37,13 @@ public final class RoutesOfPartitions implements RouteTable, RouteCopy, SessionR
     }
 
     @Override
-    public RouteTable of(Claim claim) {
+    public RouteTable ofSession(Claim claim) {
         return partitions.of(claim).routes();
+    }
+
+    @Override
+    public CompletionStage<Void> afterReplacement() {
+        return knownToAll();
     }
 
     @Override

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -17,15 +16,12 @@ import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.internal.forward.Answer;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
-import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
@@ -40,12 +36,11 @@ import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.command.SessionParts;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Stores claims and sessions in the metadata. Safe for any thread. */
-public final class SessionsOfPartitions implements Sessions {
+public final class SessionsOfPartitions implements SessionStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionsOfPartitions.class);
 
@@ -64,17 +59,6 @@ public final class SessionsOfPartitions implements Sessions {
 
     private MetaOperations metaOf(Claim claim) {
         return partitions.of(claim).meta();
-    }
-
-    @Override
-    public CompletionStage<Claimed> claim(ClientId client, boolean clean, @Nullable Will will) {
-        return claim(client, clean, will, Map.of());
-    }
-
-    @Override
-    public CompletionStage<Claimed> claim(
-            ClientId client, boolean clean, @Nullable Will will, Map<QueueName, StartPoint> positions) {
-        return claim(new ClaimRequest(client, clean, clean ? 0 : ClaimRequest.LONGEST, will, positions));
     }
 
     @Override
@@ -237,16 +221,6 @@ public final class SessionsOfPartitions implements Sessions {
     }
 
     @Override
-    public boolean storesSentAhead() {
-        return true;
-    }
-
-    @Override
-    public boolean storesKnownEntries() {
-        return true;
-    }
-
-    @Override
     public CompletionStage<Void> release(Claim claim, List<SessionChange> last) {
         return endWith(claim, last, step -> new Command.ReleaseSession(claim, step))
                 .thenApply(outcome -> null);
@@ -279,11 +253,6 @@ public final class SessionsOfPartitions implements Sessions {
     }
 
     @Override
-    public boolean keepsLateEnds() {
-        return true;
-    }
-
-    @Override
     public CompletionStage<Optional<List<SessionChange>>> findLateEnd(Claim fenced) {
         return metaOf(fenced)
                 .ask(new Query.FindLateEnd(fenced.epoch()))
@@ -291,18 +260,8 @@ public final class SessionsOfPartitions implements Sessions {
     }
 
     @Override
-    public boolean storesParts() {
-        return true;
-    }
-
-    @Override
     public boolean keepsRoutes(Collection<TopicFilter> filters) {
         return SessionParts.areNeededFor(filters);
-    }
-
-    @Override
-    public boolean canPark() {
-        return true;
     }
 
     @Override
@@ -317,11 +276,6 @@ public final class SessionsOfPartitions implements Sessions {
     @Override
     public CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
         return claims.unpark(parked, seal);
-    }
-
-    @Override
-    public boolean delaysWills() {
-        return true;
     }
 
     @Override
@@ -345,11 +299,6 @@ public final class SessionsOfPartitions implements Sessions {
                 LOG.error("listener failed after the loss of all claims", e);
             }
         }
-    }
-
-    @Override
-    public boolean announcesClaims() {
-        return true;
     }
 
     @Override

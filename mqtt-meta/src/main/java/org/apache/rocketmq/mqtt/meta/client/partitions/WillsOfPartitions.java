@@ -3,12 +3,12 @@ package org.apache.rocketmq.mqtt.meta.client.partitions;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.port.Wills;
+import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 
 /** Passes each call to the wills of the partition that has the claim. Safe for any thread. */
-public record WillsOfPartitions(Partitions partitions) implements Wills {
+public record WillsOfPartitions(Partitions partitions) implements WillStore {
 
     @Override
     public void listen(Consumer<DueWill> listener) {
@@ -33,11 +33,6 @@ public record WillsOfPartitions(Partitions partitions) implements Wills {
     }
 
     @Override
-    public boolean isFencing() {
-        return partitions.root().wills().isFencing();
-    }
-
-    @Override
     public CompletionStage<Void> discard(Claim claim) {
         return partitions.of(claim).wills().discard(claim);
     }
@@ -57,13 +52,4 @@ public record WillsOfPartitions(Partitions partitions) implements Wills {
         return partitions.of(ended).wills().whenNotDue(ended);
     }
 
-    @Override
-    public CompletionStage<Void> discardDue(Claim ended) {
-        return partitions.of(ended).wills().discardDue(ended);
-    }
-
-    @Override
-    public CompletionStage<Boolean> isDueAfterTakeover(Claim ended) {
-        return partitions.of(ended).wills().isDueAfterTakeover(ended);
-    }
 }

@@ -3,9 +3,7 @@ package org.apache.rocketmq.mqtt.meta.client.stores;
 
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
-import org.apache.rocketmq.mqtt.common.internal.port.Precedence;
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder.Put;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -22,17 +20,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores retained messages in the metadata. Safe for any thread. */
 public record MetaRetainedStore(MetaOperations meta, String node, RetainedLookups lookups)
-        implements RetainedStore, RetainedOrder.Store {
+        implements RetainedStore {
 
-    @Override
-    public CompletionStage<Long> put(Message message, Origin origin) {
-        return put(message, origin, null).thenApply(Put::revision);
-    }
-
-    /** @param precedence null if the caller does not store the message in its order */
     @Override
     public CompletionStage<Put> put(Message message, Origin origin, @Nullable Precedence precedence) {
         return send(message, origin, precedence).thenApply(MetaRetainedStore::putOf);
+    }
+
+    @Override
+    public int sequenceOf(TopicName topic) {
+        return 0;
     }
 
     public CompletionStage<Result> send(Message message, Origin origin, @Nullable Precedence precedence) {
@@ -58,11 +55,6 @@ public record MetaRetainedStore(MetaOperations meta, String node, RetainedLookup
         return result instanceof Result.Retained retained
                 ? new Put(retained.revision(), retained.followsOther())
                 : new Put(0, false);
-    }
-
-    @Override
-    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
-        return find(filter, after, maxBytes, 0);
     }
 
     @Override

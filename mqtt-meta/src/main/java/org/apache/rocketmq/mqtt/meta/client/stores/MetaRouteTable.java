@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client.stores;
 
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -16,7 +17,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Safe for any thread. Owns the subscriber counts.
  */
-public final class MetaRouteTable implements RouteTable, RouteCopy {
+public final class MetaRouteTable implements RouteTable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaRouteTable.class);
     private static final long RETRY_MILLIS = 1_000;
@@ -269,6 +269,16 @@ public final class MetaRouteTable implements RouteTable, RouteCopy {
     @Override
     public void removeForGood(TopicFilter filter) {
         remove(filter, false);
+    }
+
+    @Override
+    public RouteTable ofSession(Claim claim) {
+        return this;
+    }
+
+    @Override
+    public CompletionStage<Void> afterReplacement() {
+        return CompletableFuture.completedStage(null); // one log has both changes
     }
 
     private void remove(TopicFilter filter, boolean hasGrace) {

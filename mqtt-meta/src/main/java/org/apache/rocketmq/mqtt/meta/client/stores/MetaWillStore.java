@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.apache.rocketmq.mqtt.common.internal.port.Wills;
+import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -19,7 +19,6 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Query;
-import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * so that the wills of a dead node do not delay the clients of this one. Safe for any thread; listeners are called one
  * at a time.
  */
-public final class MetaWillStore implements Wills {
+public final class MetaWillStore implements WillStore {
     private static final Logger LOG = LoggerFactory.getLogger(MetaWillStore.class);
 
     private static final long REPEAT_NANOS = 30_000_000_000L;
@@ -222,11 +221,6 @@ public final class MetaWillStore implements Wills {
     }
 
     @Override
-    public boolean isFencing() {
-        return true;
-    }
-
-    @Override
     public CompletionStage<Void> discard(Claim claim) {
         return meta.done(new Command.DiscardWill(claim), Category.RETRY).thenApply(outcome -> null);
     }
@@ -253,18 +247,6 @@ public final class MetaWillStore implements Wills {
     @Override
     public CompletionStage<Void> whenNotDue(Claim ended) {
         return awaited.add(ended.epoch());
-    }
-
-    @Override
-    public CompletionStage<Void> discardDue(Claim ended) {
-        return meta.done(new Command.WillPublished(ended), Category.RETRY).thenApply(outcome -> null);
-    }
-
-    /** A second end of a claim changes nothing, and returns the will that the node got at the first. */
-    @Override
-    public CompletionStage<Boolean> isDueAfterTakeover(Claim ended) {
-        return meta.done(new Command.EndSession(node, ended, List.of()), Category.RETRY)
-                .thenApply(outcome -> ((Result.Ended) outcome.result()).due() != null);
     }
 
     private synchronized CompletionStage<Void> gather() {

@@ -5,10 +5,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.SharedRequest;
-import org.apache.rocketmq.mqtt.common.internal.port.Precedence;
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -19,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Lets clients that ask for the same retained messages share a read, as a fleet does for its firmware. A read must include
  * all that was put before the call, so callers that find one running share the next. Safe for any thread.
  */
-public final class SharedRetainedReads implements RetainedStore, RetainedOrder.OrderedStore, RetainedOrder.Store {
+public final class SharedRetainedReads implements RetainedStore {
     /** Each read copies its page several times, so callers gather for a moment after a large one. */
     private static final int LARGE_BYTES = 256 << 10;
 
@@ -31,8 +29,6 @@ public final class SharedRetainedReads implements RetainedStore, RetainedOrder.O
     /** The reads that are running. */
     private final Map<Query, SharedRequest<Page>> running = new ConcurrentHashMap<>();
 
-    private @Nullable RetainedOrder order;
-
     private record Query(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {}
 
     public SharedRetainedReads(RetainedStore store, BiConsumer<Long, Runnable> timer) {
@@ -41,31 +37,13 @@ public final class SharedRetainedReads implements RetainedStore, RetainedOrder.O
     }
 
     @Override
-    public synchronized RetainedOrder order(RetainedStore bean, Host host) {
-        order = order == null
-                ? new RetainedOrder(bean instanceof RetainedOrder.Store proxy ? proxy : this, host)
-                : order;
-        return order;
-    }
-
-    @Override
-    public CompletionStage<RetainedOrder.Put> put(Message message, Origin origin, Precedence precedence) {
-        return ((RetainedOrder.Store) store).put(message, origin, precedence);
+    public CompletionStage<Put> put(Message message, Origin origin, @Nullable Precedence precedence) {
+        return store.put(message, origin, precedence);
     }
 
     @Override
     public int sequenceOf(TopicName topic) {
-        return ((RetainedOrder.Store) store).sequenceOf(topic);
-    }
-
-    @Override
-    public CompletionStage<Long> put(Message message, Origin origin) {
-        return store.put(message, origin);
-    }
-
-    @Override
-    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
-        return find(filter, after, maxBytes, 0);
+        return store.sequenceOf(topic);
     }
 
     @Override

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.common.internal.store;
+package org.apache.rocketmq.mqtt.common.port;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
-import org.apache.rocketmq.mqtt.common.internal.port.RouteLookup;
-import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link RouteTable} that is a copy of the routes in the metadata, and so can be behind. See ADR 036. Safe for any
+ * How far a {@link RouteTable} is behind the routes in the metadata, of which it is a copy. See ADR 036. Safe for any
  * thread.
  */
 public interface RouteCopy extends RouteLookup {
@@ -17,8 +15,8 @@ public interface RouteCopy extends RouteLookup {
     long NO_RUN = -1;
 
     /** Null if the table is never behind. */
-    static @Nullable RouteCopy of(RouteTable routes) {
-        return routes instanceof RouteCopy copy && copy.canBeBehind() ? copy : null;
+    static @Nullable RouteCopy of(RouteCopy routes) {
+        return routes.canBeBehind() ? routes : null;
     }
 
     /** False if only this node changes the routes. */
@@ -41,5 +39,5 @@ public interface RouteCopy extends RouteLookup {
      *
      * @param mayServeClients is asked about names of nodes, on any thread, and must not block
      */
-    default void keepFiltersWhile(Predicate<String> mayServeClients) {}
+    void keepFiltersWhile(Predicate<String> mayServeClients);
 }

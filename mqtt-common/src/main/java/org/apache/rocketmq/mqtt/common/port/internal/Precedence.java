@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.common.internal.port;
+package org.apache.rocketmq.mqtt.common.port.internal;
 
 /**
  * Says which retained messages a new one replaces.
