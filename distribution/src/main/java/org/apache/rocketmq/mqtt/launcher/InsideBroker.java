@@ -7,10 +7,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.launcher.config.BrokerDefaults;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
+import org.apache.rocketmq.mqtt.launcher.config.ConfigurationFolder;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.process.Launch;
 import org.apache.rocketmq.mqtt.launcher.process.StopSignals;
@@ -38,8 +41,8 @@ public final class InsideBroker {
      */
     public static void run(Path installation, Path home, Consumer<String> info, Consumer<String> error)
             throws IOException {
-        Path conf = configurationFolder(installation, home);
-        Path logback = Files.exists(conf.resolve("logback.xml")) ? conf : installation.resolve("conf");
+        Path conf = ConfigurationFolder.choose(installation, home);
+        Path logback = (Files.exists(home.resolve("conf/logback.xml")) ? home : installation).resolve("conf");
         try {
             HostedLog.open(
                     (LoggerContext) LoggerFactory.getILoggerFactory(),
@@ -54,7 +57,7 @@ public final class InsideBroker {
         HostedLaunch launch = new HostedLaunch(home.resolve("run"), RETRY_PAUSE, info, error);
         Launch.onBroken(launch::fail);
         stopBeforeBroker(() -> launch.stop(STOP_PATIENCE));
-        launch.begin(() -> start(conf, home));
+        launch.begin(() -> start(installation, conf, home));
     }
 
     /** The broker must store the last messages, or their publishers would send them again. */
@@ -67,9 +70,10 @@ public final class InsideBroker {
         }
     }
 
-    private static Gateway start(Path conf, Path home) {
-        Settings settings =
-                Settings.load(conf, home, BrokerDefaults.addTo(System.getenv(), conf, System.getProperties()));
+    private static Gateway start(Path installation, Path conf, Path home) {
+        Map<String, String> environment = new HashMap<>(System.getenv());
+        environment.put(ConfigurationFolder.INSTALLATION, installation.toString());
+        Settings settings = Settings.load(conf, home, BrokerDefaults.addTo(environment, conf, System.getProperties()));
         if (usesTls(settings) && !Boolean.getBoolean(NO_RENEGOTIATION)) {
             LOG.warn(
                     "clients with TLS 1.2 can repeat handshakes without end (expected: -D{}=true for the broker)",
@@ -87,18 +91,5 @@ public final class InsideBroker {
         return settings.admin().tls().isPresent()
                 || Stream.concat(settings.connect().listeners().stream(), settings.amqp().listeners().stream())
                         .anyMatch(listener -> listener.tls() != null);
-    }
-
-    /** As in {@code bin/common.sh}: a folder that the gateway has created for its tokens is no configuration. */
-    private static Path configurationFolder(Path installation, Path home) throws IOException {
-        Path own = home.resolve("conf");
-        boolean isConfiguration = Files.isDirectory(own);
-        if (Files.exists(own.resolve("api-tokens"))) {
-            try (Stream<Path> files = Files.list(own)) {
-                isConfiguration =
-                        files.anyMatch(file -> !file.getFileName().toString().matches("(api-tokens|\\.?users).*"));
-            }
-        }
-        return isConfiguration ? own : installation.resolve("conf");
     }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
+import org.apache.rocketmq.mqtt.api.signin.SignInSettings;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
@@ -46,7 +47,10 @@ final class PageMainTest {
                 .issueFor("gateway", "gateway.example"); // with the name of another host
         server = AdminServer.open(
                 new AdminSettings(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), TOKEN, Optional.of(files)),
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        TOKEN,
+                        Optional.of(files),
+                        SignInSettings.DEFAULT),
                 new AdminServer.Pages(() -> "", () -> Readiness.READY, () -> "all is well\n"),
                 meters);
     }

@@ -54,7 +54,7 @@ final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
 
     @Override
     public List<Setting> settings() {
-        return List.of(new Setting("auth", "file", "service.conf", "How clients prove their identity."));
+        return List.of(new Setting("auth", "file", "service.conf", "How clients prove their identity.", null));
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.cs.auth.FileAuthenticator;
 import org.apache.rocketmq.mqtt.cs.auth.HttpAuthSettings;
@@ -41,11 +42,7 @@ public record AccessSettings(List<Method> methods) {
 
     /** @param tenantPart of the subject; empty: none */
     public record Certificate(X509Authenticator.Name name, X509Authenticator.As as, String tenantPart)
-            implements Method {
-        public Certificate(X509Authenticator.Name name, X509Authenticator.As as) {
-            this(name, as, "");
-        }
-    }
+            implements Method {}
 
     public record Http(HttpAuthSettings settings) implements Method {}
 
@@ -118,7 +115,12 @@ public record AccessSettings(List<Method> methods) {
     private static int threads(Validation checked) {
         int set = checked.get(AuthKeys.PASSWORD_THREADS);
         int processors = Runtime.getRuntime().availableProcessors();
-        return set > 0 ? set : Math.min(processors, Math.max(2, processors / 2));
+        return set > 0
+                ? set
+                : checked.instead(
+                        AuthKeys.PASSWORD_THREADS,
+                        Math.min(processors, Math.max(2, processors / 2)),
+                        "for " + processors + " processors");
     }
 
     private static Method jwt(Validation checked) {
@@ -165,7 +167,14 @@ public record AccessSettings(List<Method> methods) {
                                 + (name.startsWith("HS") ? "a jwtSecret of its length" : "jwtKeysFile or jwtKeysUrl"));
             }
         }
-        return named.isEmpty() ? possible : named;
+        if (!named.isEmpty()) {
+            return named;
+        }
+        checked.instead(
+                AuthKeys.JWT_ALGORITHMS,
+                String.join(",", new TreeSet<>(possible)),
+                "all that the secret and the keys allow");
+        return possible;
     }
 
     private static Optional<Method> http(Validation checked) {

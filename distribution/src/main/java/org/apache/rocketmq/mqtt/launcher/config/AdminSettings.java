@@ -19,10 +19,6 @@ import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
  */
 public record AdminSettings(InetSocketAddress address, String token, Optional<TlsFiles> tls, SignInSettings signIn) {
 
-    public AdminSettings(InetSocketAddress address, String token, Optional<TlsFiles> tls) {
-        this(address, token, tls, SignInSettings.DEFAULT);
-    }
-
     /** Without the token. */
     @Override
     public String toString() {

@@ -11,6 +11,4 @@ import org.apache.rocketmq.mqtt.cs.Listener;
  * @param listeners empty: AMQP is off
  * @param isOptional the listener is the default of a trial, so a port in use does not fail the start
  */
-public record AmqpChoice(List<Listener> listeners, boolean isOptional, int maxQueues, Duration consumerTimeout) {
-    static final AmqpChoice OFF = new AmqpChoice(List.of(), false, 0, Duration.ZERO);
-}
+public record AmqpChoice(List<Listener> listeners, boolean isOptional, int maxQueues, Duration consumerTimeout) {}

@@ -80,6 +80,6 @@ final class ClusterSettings {
                     "not set, and this host has only loopback addresses",
                     "host or host:port, as the other gateways reach this one");
         }
-        return found;
+        return found.map(host -> checked.instead(ClusterKeys.PEER_ADDRESS, host, "it faces the metadata members"));
     }
 }

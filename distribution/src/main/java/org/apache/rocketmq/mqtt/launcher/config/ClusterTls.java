@@ -106,11 +106,12 @@ final class ClusterTls {
     }
 
     private static Key<String> first(Validation checked, Key<String> own, Key<String> other) {
-        return (checked.get(ClusterKeys.PEER_TLS) || checked.get(ClusterKeys.TLS_OPTIONAL))
-                        && checked.find(own).isEmpty()
-                        && checked.find(other).isPresent()
-                ? other
-                : own;
+        boolean isNeeded = checked.get(ClusterKeys.PEER_TLS) || checked.get(ClusterKeys.TLS_OPTIONAL);
+        if (!isNeeded || checked.find(own).isPresent() || checked.find(other).isEmpty()) {
+            return own;
+        }
+        checked.instead(own, checked.get(other), "that of " + other.name());
+        return other;
     }
 
     private static Optional<TlsFiles> files(

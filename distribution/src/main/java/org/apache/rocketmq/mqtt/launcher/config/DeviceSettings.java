@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.launcher.config;
 
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
@@ -18,11 +17,6 @@ public record DeviceSettings(
         Timetable.Quota delayed,
         ReceiptDesk.Settings receipts,
         BacklogLimits backlogs) {
-    /** For the settings that a plug-in of an earlier release creates. */
-    static DeviceSettings defaults() {
-        Configuration nothingSet = new Configuration(Map.of(), Map.of(), List.of(), List.of(), List.of());
-        return of(AutoSubscriptions.NONE, BacklogLimits.NONE, nothingSet);
-    }
 
     static DeviceSettings of(Validation checked) {
         List<String> filters = checked.get(DeviceKeys.AUTO_SUBSCRIBE);
@@ -40,7 +34,19 @@ public record DeviceSettings(
                 limits(checked, DeviceKeys.BACKLOG_MAX_MESSAGES, FilterLimits::ofCounts),
                 limits(checked, DeviceKeys.BACKLOG_LATEST_ONLY, FilterLimits::ofFilters),
                 limits(checked, DeviceKeys.RETAINED_MAX_AGE, FilterLimits::ofAges));
-        return of(subscriptions, backlogs, checked.values());
+        return new DeviceSettings(
+                subscriptions,
+                new ReplaySettings(
+                        checked.get(DeviceKeys.MAX_REPLAYS),
+                        checked.get(DeviceKeys.REPLAY_RATE),
+                        checked.get(DeviceKeys.REPLAY_SHARE),
+                        0),
+                new Timetable.Quota(checked.get(DeviceKeys.MAX_DELAYED), checked.get(DeviceKeys.MAX_DELAYED_OF_CLIENT)),
+                new ReceiptDesk.Settings(
+                        checked.get(EventKeys.CLIENT_EVENTS_TOPIC),
+                        checked.get(DeviceKeys.RECEIPT_TIMEOUT),
+                        checked.get(DeviceKeys.MAX_AWAITED_RECEIPTS)),
+                backlogs);
     }
 
     private static FilterLimits limits(
@@ -51,21 +57,5 @@ public record DeviceSettings(
             checked.fault(key, String.valueOf(e.getMessage()));
             return FilterLimits.NONE;
         }
-    }
-
-    private static DeviceSettings of(AutoSubscriptions subscriptions, BacklogLimits backlogs, Configuration values) {
-        return new DeviceSettings(
-                subscriptions,
-                new ReplaySettings(
-                        values.get(DeviceKeys.MAX_REPLAYS),
-                        values.get(DeviceKeys.REPLAY_RATE),
-                        values.get(DeviceKeys.REPLAY_SHARE),
-                        0),
-                new Timetable.Quota(values.get(DeviceKeys.MAX_DELAYED), values.get(DeviceKeys.MAX_DELAYED_OF_CLIENT)),
-                new ReceiptDesk.Settings(
-                        values.get(EventKeys.CLIENT_EVENTS_TOPIC),
-                        values.get(DeviceKeys.RECEIPT_TIMEOUT),
-                        values.get(DeviceKeys.MAX_AWAITED_RECEIPTS)),
-                backlogs);
     }
 }

@@ -18,6 +18,7 @@ public record LinkSettings(InetSocketAddress address, LinkSecurity security) {
             }
             return Optional.empty();
         }
+        checked.instead(FrontKeys.LINK_ADDRESS, checked.get(hostKey(checked)), "that of bindAddress");
         Optional<InetAddress> host = checked.address(hostKey(checked));
         return security(checked)
                 .flatMap(security ->

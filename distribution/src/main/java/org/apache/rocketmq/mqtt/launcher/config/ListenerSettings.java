@@ -16,6 +16,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.http.Urls;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -84,7 +85,25 @@ final class ListenerSettings {
 
     /** Those that the gateway opens for MQTT: none if it shares its configuration with a front. */
     List<Listener> mqtt() {
-        return checked.isSet(FrontKeys.GATEWAYS) ? List.of() : configuredForMqtt();
+        if (!checked.isSet(FrontKeys.GATEWAYS)) {
+            return configuredForMqtt();
+        }
+        configuredForMqtt().forEach(each -> noteOff(each, "the front listens there, because frontGateways is set"));
+        return List.of();
+    }
+
+    private void noteOff(Listener listener, String reason) {
+        Key<?> key = keyOf(checked, listener);
+        if (!key.equals(ListenerKeys.LISTENERS)) {
+            checked.instead(key, "off", reason);
+        }
+    }
+
+    /** The names of the listeners that have a key for their port, by the name of that key. */
+    Map<String, String> byPortKey() {
+        return listeners.stream()
+                .filter(each -> !keyOf(checked, each).equals(ListenerKeys.LISTENERS))
+                .collect(Collectors.toMap(each -> keyOf(checked, each).name(), Listener::name));
     }
 
     private List<Listener> configuredForMqtt() {
@@ -186,6 +205,7 @@ final class ListenerSettings {
         for (Listener each : listeners.stream().filter(Listener::isQuic).toList()) {
             QuicTls.whyUnavailable().ifPresent(why -> {
                 listeners.remove(each);
+                noteOff(each, why);
                 if (needsMqtt && configuredForMqtt().isEmpty()) {
                     checked.fault(keyOf(checked, each), "there is no other listener for MQTT, and " + why);
                 } else {

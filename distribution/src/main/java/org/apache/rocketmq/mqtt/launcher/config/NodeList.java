@@ -32,16 +32,6 @@ public record NodeList(
         boolean hasPeerAddress,
         AlsoAccepted accepted) {
 
-    public NodeList(
-            List<String> addresses,
-            Optional<String> self,
-            String secret,
-            Path directory,
-            String setting,
-            boolean hasPeerAddress) {
-        this(addresses, self, secret, directory, setting, hasPeerAddress, AlsoAccepted.NOTHING);
-    }
-
     /** Empty without {@code clusterNodes}. */
     static Optional<NodeList> of(Validation checked) {
         List<String> addresses = checked.get(ClusterKeys.NODES);

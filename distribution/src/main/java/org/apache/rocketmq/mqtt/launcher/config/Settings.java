@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.config;
 
-import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -12,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.cs.share.Distribution;
 import org.apache.rocketmq.mqtt.ds.StoreSettings;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.apache.rocketmq.mqtt.ds.send.ClientIdUse;
@@ -70,48 +71,6 @@ public record Settings(
         Optional<AccessSettings.Own> ownStore,
         EffectiveSettings effective) {
 
-    /** Without the list of keys and values that the REST API shows. */
-    public Settings(
-            StoreSettings store,
-            String nameServerSetting,
-            Duration nameServerTimeout,
-            Optional<Path> embeddedReadyFile,
-            MetadataChoice metadata,
-            ListenSettings listen,
-            Optional<PeerSettings> peers,
-            ConnectSettings connect,
-            AccessSettings access,
-            AclChoice acl,
-            AdminSettings admin,
-            Path apiTokens,
-            EventPublisher.Settings events,
-            Optional<String> extension,
-            List<String> warnings,
-            List<String> hostWarnings) {
-        this(
-                store,
-                nameServerSetting,
-                nameServerTimeout,
-                embeddedReadyFile,
-                metadata,
-                listen,
-                peers,
-                connect,
-                access,
-                acl,
-                admin,
-                apiTokens,
-                events,
-                extension,
-                warnings,
-                hostWarnings,
-                Optional.empty(),
-                DeviceSettings.defaults(),
-                AmqpChoice.OFF,
-                Optional.empty(),
-                EffectiveSettings.UNKNOWN);
-    }
-
     private static final int CONNECTIONS_OF_A_TRIAL = 1_000;
     private static final int USUAL_CONNECTIONS = 10_000;
 
@@ -142,7 +101,6 @@ public record Settings(
         public List<List<String>> groups() {
             return Stream.concat(Stream.of(members), furtherGroups.stream()).toList();
         }
-
 
         public boolean isInside() {
             return members.isEmpty();
@@ -207,7 +165,7 @@ public record Settings(
                 devices,
                 listeners.amqp(),
                 ownStore,
-                EffectiveSettings.of(checked));
+                EffectiveSettings.of(checked, listeners.byPortKey()));
     }
 
     /** The listeners for MQTT, then those for AMQP. The server binds them in this order. */
@@ -285,7 +243,8 @@ public record Settings(
                         checked.get(EventKeys.WEBHOOK_SECRET),
                         checked.get(EventKeys.WEBHOOK_REQUIRE_PERMISSION),
                         checked.get(EventKeys.WEBHOOK_TOKEN)));
-        boolean isStored = checked.get(EventKeys.CLIENT_EVENTS) || webhook.isPresent();
+        boolean isStored = checked.get(EventKeys.CLIENT_EVENTS)
+                || (webhook.isPresent() && checked.instead(EventKeys.CLIENT_EVENTS, true, "webhookUrl is set"));
         return new EventPublisher.Settings(
                 isStored ? checked.get(EventKeys.CLIENT_EVENTS_TOPIC) : "", checked.get(EventKeys.STATISTICS), webhook);
     }
@@ -315,8 +274,8 @@ public record Settings(
                 checked.get(RocketMqKeys.SEND_TIMEOUT),
                 checked.get(RocketMqKeys.STORE_TIMEOUT),
                 checked.get(RocketMqKeys.PULL_HOLD),
-                orEighthOfHeap(checked.get(RocketMqKeys.WINDOW_MEMORY)),
-                pendingMemory(checked.get(RocketMqKeys.PENDING_MEMORY)),
+                windowMemory(checked),
+                pendingMemory(checked),
                 checked.get(ClusterKeys.SWEEP_INTERVAL),
                 checked.get(RocketMqKeys.REFRESH_INTERVAL),
                 checked.get(RocketMqKeys.WAIT_FOR_SLAVE),
@@ -332,7 +291,9 @@ public record Settings(
                 checked.get(RocketMqKeys.MAX_NUMBERED_TOPICS),
                 topicAccess(checked),
                 clientIdUse(checked),
-                new NameBudget(checked.get(RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES), !checked.isSet(RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES)));
+                new NameBudget(
+                        checked.get(RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES),
+                        !checked.isSet(RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES)));
     }
 
     private static ClientIdUse clientIdUse(Validation checked) {
@@ -370,8 +331,14 @@ public record Settings(
         int loops = checked.get(LimitKeys.EVENT_LOOPS);
         ConnectSettings.Builder settings = ConnectSettings.builder();
         settings.listeners = listeners;
-        settings.eventLoops = loops > 0 ? loops : Runtime.getRuntime().availableProcessors();
-        settings.maxConnections = openFiles(checked).connections(checked.get(LimitKeys.MAX_CONNECTIONS));
+        settings.eventLoops = loops > 0
+                ? loops
+                : checked.instead(
+                        LimitKeys.EVENT_LOOPS, Runtime.getRuntime().availableProcessors(), "one for each processor");
+        settings.maxConnections = checked.atMost(
+                LimitKeys.MAX_CONNECTIONS,
+                openFiles(checked).connections(Integer.MAX_VALUE),
+                "the limit of open files allows no more");
         settings.connectTimeout = checked.get(LimitKeys.CONNECT_TIMEOUT);
         settings.closeTimeout = checked.get(LimitKeys.CLOSE_TIMEOUT);
         settings.hasStatistics = checked.get(EventKeys.STATISTICS);
@@ -398,10 +365,11 @@ public record Settings(
                 Duration.ofSeconds(Long.getLong("mqtt.stop.seconds", 0))); // the script passes MQTT_STOP_TIMEOUT on
         settings.serverReference = checked.get(ListenerKeys.SERVER_REFERENCE);
         settings.maxKeepAliveSeconds = checked.get(LimitKeys.MAX_KEEP_ALIVE);
-        settings.maxPacketSize = Math.min(checked.get(LimitKeys.MAX_PACKET_SIZE), StoreSettings.LARGEST_MESSAGE);
+        settings.maxPacketSize =
+                checked.atMost(LimitKeys.MAX_PACKET_SIZE, StoreSettings.LARGEST_MESSAGE, "the limit of RocketMQ");
         settings.maxUnansweredPublishes = checked.get(LimitKeys.MAX_UNANSWERED_PUBLISHES);
         settings.maxUnansweredBytes = checked.get(LimitKeys.MAX_UNANSWERED_BYTES);
-        settings.maxUnansweredBytesOfNode = orEighthOfHeap(checked.get(LimitKeys.MAX_UNANSWERED_BYTES_OF_NODE));
+        settings.maxUnansweredBytesOfNode = orEighthOfHeap(checked, LimitKeys.MAX_UNANSWERED_BYTES_OF_NODE);
         settings.maxInflight = checked.get(LimitKeys.MAX_INFLIGHT);
         settings.maxSubscriptionsPerClient = checked.get(LimitKeys.MAX_SUBSCRIPTIONS);
         settings.clientLimits = new ClientLimits(
@@ -444,11 +412,24 @@ public record Settings(
     }
 
     /** Above the limit that slows publishers, since each can add one large message before it is slowed. */
-    private static long pendingMemory(long bytes) {
-        return bytes > 0 ? bytes : Runtime.getRuntime().maxMemory() / 4;
+    private static long pendingMemory(Validation checked) {
+        long bytes = checked.get(RocketMqKeys.PENDING_MEMORY);
+        return bytes > 0
+                ? bytes
+                : checked.instead(
+                        RocketMqKeys.PENDING_MEMORY, Runtime.getRuntime().maxMemory() / 4, "a quarter of the heap");
     }
 
-    private static long orEighthOfHeap(long bytes) {
-        return bytes > 0 ? bytes : Runtime.getRuntime().maxMemory() / 8;
+    private static long windowMemory(Validation checked) {
+        long bytes = orEighthOfHeap(checked, RocketMqKeys.WINDOW_MEMORY);
+        if (bytes < MemoryBudget.MIN_LIMIT) { // the budget raises it
+            checked.instead(RocketMqKeys.WINDOW_MEMORY, MemoryBudget.MIN_LIMIT, "the least possible");
+        }
+        return bytes;
+    }
+
+    private static long orEighthOfHeap(Validation checked, Key<Long> key) {
+        long bytes = checked.get(key);
+        return bytes > 0 ? bytes : checked.instead(key, Runtime.getRuntime().maxMemory() / 8, "an eighth of the heap");
     }
 }

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,10 @@ final class Validation {
 
     private final List<String> faults = new ArrayList<>();
     private final List<String> warnings;
+    private final Map<Key<?>, Replacement> replacements = new HashMap<>();
+
+    /** What applies in place of a configured value. */
+    record Replacement(String value, String reason) {}
 
     /** @throws ConfigurationException with all values that are not allowed */
     Validation(Path directory, Path home, Map<String, String> environment) {
@@ -47,6 +52,21 @@ final class Validation {
 
     Optional<String> find(Key<String> key) {
         return values.find(key);
+    }
+
+    /** Returns {@code used}, and notes for operators that it applies in place of the configured value. */
+    <T> T instead(Key<?> key, T used, String reason) {
+        replacements.put(key, new Replacement(String.valueOf(used), reason));
+        return used;
+    }
+
+    /** The value of a key, but at most {@code most}. */
+    int atMost(Key<Integer> key, int most, String reason) {
+        return get(key) > most ? instead(key, most, reason) : get(key);
+    }
+
+    Optional<Replacement> replacement(Key<?> key) {
+        return Optional.ofNullable(replacements.get(key));
     }
 
     Path resolve(String path) {

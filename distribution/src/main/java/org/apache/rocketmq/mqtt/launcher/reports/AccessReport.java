@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.reports;
 
-import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
-import org.apache.rocketmq.mqtt.launcher.storage.StorageHealth;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +31,7 @@ import org.apache.rocketmq.mqtt.cs.auth.AuthenticatorChain;
 import org.apache.rocketmq.mqtt.launcher.config.AccessSettings;
 import org.apache.rocketmq.mqtt.launcher.config.EffectiveSettings.CertificateFile;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.apache.rocketmq.mqtt.launcher.storage.StorageHealth;
 import org.apache.rocketmq.mqtt.launcher.users.FileUsers;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +44,10 @@ import org.jspecify.annotations.Nullable;
 public record AccessReport(
         Settings configured,
         Authorizer authorizer,
-        GatewayState stage, StorageHealth storage, @Nullable FileUsers users) implements AccessSource {
+        GatewayState stage,
+        StorageHealth storage,
+        @Nullable FileUsers users)
+        implements AccessSource {
 
     private static final Duration EXPIRES_SOON = Duration.ofDays(14);
 
@@ -53,7 +55,11 @@ public record AccessReport(
     private static final int SHOWN_OF_FILE = 10;
 
     public static AccessReport of(
-            Settings settings, Authorizer authorizer, GatewayState stage, StorageHealth storage, Optional<AuthenticatorChain> authenticators) {
+            Settings settings,
+            Authorizer authorizer,
+            GatewayState stage,
+            StorageHealth storage,
+            Optional<AuthenticatorChain> authenticators) {
         FileUsers users = settings.access().methods().stream()
                 .filter(AccessSettings.Users.class::isInstance)
                 .map(method -> new FileUsers(
@@ -131,9 +137,7 @@ public record AccessReport(
 
     @Override
     public List<Setting> settings() {
-        return configured.effective().entries().stream()
-                .map(each -> new Setting(each.key(), each.key().equals(NameBudget.KEY) && storage.holdsBackNameBudget() ? "0" : each.value(), each.source(), each.description()))
-                .toList();
+        return new SettingsInEffect(configured, authorizer, storage, listeners()).list();
     }
 
     @Override

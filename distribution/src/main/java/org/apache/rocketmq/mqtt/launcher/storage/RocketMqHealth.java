@@ -38,11 +38,11 @@ record RocketMqHealth(DataServer dataServer, List<String> nameServers) implement
 
     @Override
     public boolean holdsBackNameBudget() {
- return dataServer.holdsBackNameBudget();
- }
+        return dataServer.holdsBackNameBudget();
+    }
 
- @Override
- public List<BrokerState> brokerStates() {
+    @Override
+    public List<BrokerState> brokerStates() {
         return dataServer.brokerStates();
     }
 
@@ -59,6 +59,11 @@ record RocketMqHealth(DataServer dataServer, List<String> nameServers) implement
     @Override
     public List<Finding> findings() {
         return dataServer.findings();
+    }
+
+    @Override
+    public boolean keepsOtherTopicsOpen() {
+        return dataServer.topicWarning().isPresent();
     }
 
     @Override

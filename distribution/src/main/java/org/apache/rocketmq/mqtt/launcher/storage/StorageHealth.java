@@ -43,12 +43,17 @@ public interface StorageHealth {
     }
 
     /** Whether the default of {@code maxRocksDbLightQueues} does not apply to this installation yet. */
- default boolean holdsBackNameBudget() {
- return false;
- }
+    default boolean holdsBackNameBudget() {
+        return false;
+    }
 
- default Optional<BrokerProbe> probe() {
+    default Optional<BrokerProbe> probe() {
         return Optional.empty();
+    }
+
+    /** Whether {@code otherTopics=closedIfNew} leaves the topics of other applications open. */
+    default boolean keepsOtherTopicsOpen() {
+        return false;
     }
 
     default List<String> closedTopicsInUse() {

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.api.http.HttpServer;
+import org.apache.rocketmq.mqtt.api.signin.SignInSettings;
 import org.apache.rocketmq.mqtt.common.file.FormerList;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.launcher.config.AdminSettings;
@@ -37,7 +38,7 @@ final class FormerPagesTest {
         AdminServer.Pages pages = new AdminServer.Pages(() -> "", () -> Readiness.READY, () -> "");
         Collection<String> lines = new TreeSet<>();
         try (AdminServer server = AdminServer.open(
-                new AdminSettings(new InetSocketAddress("127.0.0.1", 0), "", Optional.empty()),
+                new AdminSettings(new InetSocketAddress("127.0.0.1", 0), "", Optional.empty(), SignInSettings.DEFAULT),
                 pages,
                 new CountingMeters())) {
             for (String path : paths()) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.NodeList;
 import org.junit.jupiter.api.Test;
@@ -123,8 +124,14 @@ final class NodeSearchTest {
     }
 
     private NodeSearch.Role search(String self) {
-        NodeList nodes =
-                new NodeList(NODES, Optional.of(self).filter(text -> !text.isEmpty()), "secret", directory, "", true);
+        NodeList nodes = new NodeList(
+                NODES,
+                Optional.of(self).filter(text -> !text.isEmpty()),
+                "secret",
+                directory,
+                "",
+                true,
+                AlsoAccepted.NOTHING);
         return new NodeSearch(
                         nodes,
                         name -> Stream.ofNullable(names.get(name))

@@ -254,7 +254,7 @@ final class Commands {
                     .help("where clients connect: the listeners of all gateways"),
             Command.get("settings", "/settings")
                     .options("gateway")
-                    .columns("key", "source", "value")
+                    .columns("key", "source", "value", "note")
                     .help("the settings in effect, without secrets"),
             Command.get("tokens list", "/tokens")
                     .columns("name", "role", "expiresAt", "source")

@@ -78,10 +78,16 @@ public interface AccessSource {
     /**
      * A key of the configuration.
      *
-     * @param value without secrets
+     * @param value the one in effect, without secrets
      * @param source default, environment, or the name of the file
+     * @param note the configured value and why another applies; null if it applies itself
      */
-    record Setting(String key, String value, String source, String description) {}
+    record Setting(
+            String key,
+            String value,
+            String source,
+            String description,
+            @Nullable String note) {}
 
     /**
      * What decides about publishing and subscribing.

@@ -73,7 +73,7 @@ function settingTable(items, params) {
       items: items.filter(({ source }) => showsAll || source !== 'default'),
       columns: [
         { label: t('settings.key'), cell: ({ key }) => html`<code>${key}</code>` },
-        { label: t('settings.value'), cell: ({ value }) => valueOf(value) },
+        { label: t('settings.value'), cell: ({ value, note: why }) => html`${valueOf(value)}${why ? html`<br /><small lang="en">${visible(why)}</small>` : nothing}` },
         { label: t('settings.source'), kind: 'wide', cell: ({ source }) => word('source', source) },
         { label: t('check.meaning'), kind: 'wide', cell: ({ description }) => html`<small lang="en">${description.split('`').map((part, i) => (i % 2 ? html`<code>${part}</code>` : prose(part)))}</small>` },
       ],

@@ -19,7 +19,7 @@ public final class MemoryBudget {
     public static final int MIN_ALLOWANCE = 4 << 10;
 
     /** Room for several of the largest messages. */
-    private static final long MIN_LIMIT = 32 << 20;
+    public static final long MIN_LIMIT = 32 << 20;
 
     /** Each use, and the cache, can count on this part of the limit. Only if all six need theirs is it exceeded. */
     private static final int PARTS = 5;
