@@ -56,7 +56,7 @@ final class StructureTest {
     void deliveryAndStoredSessionsKnowNeitherChannelsNorPackets() throws Exception {
         ClassGraph graph = graphOf("mqtt-cs");
         List<String> uses = new ArrayList<>();
-        for (String user : List.of("cs.deliver", "cs.persist", "cs.share")) {
+        for (String user : List.of("cs.deliver", "cs.persist")) {
             uses.addAll(graph.uses(user, "io.netty.channel"));
             uses.addAll(graph.uses(user, "cs.codec"));
         }

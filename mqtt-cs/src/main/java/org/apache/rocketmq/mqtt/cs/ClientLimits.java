@@ -16,6 +16,4 @@ public record ClientLimits(
         int maxClientIdLength,
         int maxPublishesPerSecond,
         int maxPublishBytesPerSecond) {
-
-    public static final ClientLimits DEFAULTS = new ClientLimits(4_096, 256, 256, 0, 0);
 }

@@ -4,11 +4,10 @@ package org.apache.rocketmq.mqtt.cs;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.cs.share.Distribution;
 
 /**
- * Settings of the MQTT server: listeners, time-outs and limits. {@link #builder} has a default for each of them. The
- * launcher has checked the values.
+ * Settings of the MQTT server: listeners, time-outs and limits. The launcher has the defaults, and has checked the
+ * values.
  *
  * @param listeners at least one; their names must be unique
  * @param eventLoops number of threads that serve connections
@@ -77,87 +76,4 @@ public record ConnectSettings(
         boolean hasStatistics,
         ProtocolOptions protocol,
         RestartSettings restarts) {
-
-    public static Builder builder() {
-        return new Builder();
-    }
-
-    /** The values of new settings; each field has its default until it is changed. Not thread-safe. */
-    public static final class Builder {
-        public List<Listener> listeners = List.of(Listener.tcp("mqtt", "0.0.0.0", 1883));
-        public int eventLoops = Runtime.getRuntime().availableProcessors();
-        public int maxConnections = 100_000;
-        public Duration connectTimeout = Duration.ofSeconds(10);
-        public Duration closeTimeout = Duration.ofSeconds(10);
-        public int drainPerSecond = 2_000;
-        public Duration metadataTimeout = Duration.ofSeconds(4);
-        public Duration takeoverTimeout = Duration.ofSeconds(1);
-        public Duration sessionExpiry = Duration.ofDays(7);
-        public Duration sharedGroupExpiry = Duration.ofDays(1);
-        public Distribution sharedDistribution = Distribution.FREE_WINDOW;
-        public String serverReference = "";
-        public int maxKeepAliveSeconds;
-        public int maxPacketSize = 4 << 20;
-        public int maxUnansweredPublishes = 64;
-        public int maxUnansweredBytes = 4 << 20;
-        public long maxUnansweredBytesOfNode = Runtime.getRuntime().maxMemory() / 8;
-        public int maxInflight = 32;
-        public int maxSubscriptionsPerClient = 100_000;
-        public ClientLimits clientLimits = ClientLimits.DEFAULTS;
-        public int writeBufferHigh = 262_144;
-        public int writeBufferLow = 16_384;
-        public Duration commitInterval = Duration.ofSeconds(1);
-        public Duration retryAfter = Duration.ofSeconds(30);
-        public int maxAttempts = 15;
-        public Duration retryMin = Duration.ofMillis(100);
-        public Duration retryMax = Duration.ofSeconds(5);
-        public ConnectionLimits connectionLimits = ConnectionLimits.DEFAULT;
-        public OverloadSettings overload = OverloadSettings.DEFAULT;
-        public boolean hasStatistics = true;
-        public ProtocolOptions protocol = ProtocolOptions.DEFAULT;
-        public RestartSettings restarts = RestartSettings.DEFAULT;
-
-        private Builder() {}
-
-        public Builder with(Consumer<Builder> changes) {
-            changes.accept(this);
-            return this;
-        }
-
-        public ConnectSettings build() {
-            return new ConnectSettings(
-                    listeners,
-                    eventLoops,
-                    maxConnections,
-                    connectTimeout,
-                    closeTimeout,
-                    drainPerSecond,
-                    metadataTimeout,
-                    takeoverTimeout,
-                    sessionExpiry,
-                    sharedGroupExpiry,
-                    sharedDistribution,
-                    serverReference,
-                    maxKeepAliveSeconds,
-                    maxPacketSize,
-                    maxUnansweredPublishes,
-                    maxUnansweredBytes,
-                    maxUnansweredBytesOfNode,
-                    maxInflight,
-                    maxSubscriptionsPerClient,
-                    clientLimits,
-                    writeBufferHigh,
-                    writeBufferLow,
-                    commitInterval,
-                    retryAfter,
-                    maxAttempts,
-                    retryMin,
-                    retryMax,
-                    connectionLimits,
-                    overload,
-                    hasStatistics,
-                    protocol,
-                    restarts);
-        }
-    }
 }

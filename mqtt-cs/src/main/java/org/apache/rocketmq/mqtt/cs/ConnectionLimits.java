@@ -13,13 +13,6 @@ import java.time.Duration;
  */
 public record ConnectionLimits(int maxPerSecond, int maxPending, PerAddress perAddress, Ban flapping, Ban failures) {
 
-    public static final ConnectionLimits DEFAULT = new ConnectionLimits(
-            0,
-            10_000,
-            new PerAddress(0, 0, 5_000),
-            new Ban(600, Duration.ofMinutes(1), Duration.ofMinutes(1)),
-            new Ban(100, Duration.ofMinutes(1), Duration.ofMinutes(1)));
-
     /** Limits for one IPv4 address, or one IPv6 network of 64 bits, which providers give to each customer. */
     public record PerAddress(int maxConnections, int maxPerSecond, int maxPending) {}
 

@@ -13,7 +13,4 @@ import java.time.Duration;
  */
 public record OverloadSettings(
         int directMemoryPercent, int heapPercent, Duration loopLag, Duration storeLatency, Duration longestPause) {
-
-    public static final OverloadSettings DEFAULT =
-            new OverloadSettings(80, 90, Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ofSeconds(2));
 }

@@ -29,9 +29,6 @@ public record ProtocolOptions(
     /** Most packet ids of QoS 2 that a persistent session stores. */
     public static final int MAX_UNRELEASED = 16_384;
 
-    public static final ProtocolOptions DEFAULT =
-            new ProtocolOptions(AliasOffer.AUTO, false, false, false, MAX_UNRELEASED, true, true, true, 20);
-
     /** Which MQTT 5.0 clients get a Topic Alias Maximum in their CONNACK. */
     public enum AliasOffer {
         ALWAYS,

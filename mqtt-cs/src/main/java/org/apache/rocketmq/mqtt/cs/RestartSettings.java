@@ -13,6 +13,4 @@ import java.time.Duration;
  */
 public record RestartSettings(
         Duration willDelay, Duration moveTimeout, boolean movesAfterEachPacket, Duration stopTimeout) {
-    public static final RestartSettings DEFAULT =
-            new RestartSettings(Duration.ofMinutes(1), Duration.ofMinutes(3), false, Duration.ZERO);
 }

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.cs.share.Distribution;
 import org.jspecify.annotations.Nullable;
 
 /**

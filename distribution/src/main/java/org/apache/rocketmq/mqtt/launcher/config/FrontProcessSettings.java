@@ -32,7 +32,7 @@ public record FrontProcessSettings(
         Settings.hostWarnings(checked, environment).forEach(checked::warn);
         return new FrontProcessSettings(
                 name,
-                new FrontSettings(Settings.connect(checked, listeners), gateways, security.orElseThrow()),
+                new FrontSettings(ServerSettings.of(checked, listeners), gateways, security.orElseThrow()),
                 admin,
                 ListenSettings.ofFront(checked, listeners, admin),
                 checked.warnings());

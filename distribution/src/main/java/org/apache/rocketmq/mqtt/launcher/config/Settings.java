@@ -22,7 +22,7 @@ import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
 import org.apache.rocketmq.mqtt.cs.RestartSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
-import org.apache.rocketmq.mqtt.cs.share.Distribution;
+import org.apache.rocketmq.mqtt.cs.Distribution;
 import org.apache.rocketmq.mqtt.ds.StoreSettings;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
@@ -152,7 +152,7 @@ public record Settings(
                 metadata(checked, metaTls, nodes),
                 ListenSettings.ofGateway(checked, listeners.all(), admin, peers, fronts),
                 peers,
-                connect(checked, listeners.mqtt()),
+                ServerSettings.of(checked, listeners.mqtt()),
                 access,
                 acl,
                 admin,
@@ -182,7 +182,7 @@ public record Settings(
         return openFiles(checked).warning(wanted, needed).stream().toList();
     }
 
-    private static OpenFiles openFiles(Validation checked) {
+    static OpenFiles openFiles(Validation checked) {
         return OpenFiles.ofProcess(checked.get(RocketMqKeys.MAX_FILE_LIGHT_QUEUES));
     }
 
@@ -327,90 +327,6 @@ public record Settings(
         return new TopicAccess(others, open, closed);
     }
 
-    static ConnectSettings connect(Validation checked, List<Listener> listeners) {
-        int loops = checked.get(LimitKeys.EVENT_LOOPS);
-        ConnectSettings.Builder settings = ConnectSettings.builder();
-        settings.listeners = listeners;
-        settings.eventLoops = loops > 0
-                ? loops
-                : checked.instead(
-                        LimitKeys.EVENT_LOOPS, Runtime.getRuntime().availableProcessors(), "one for each processor");
-        settings.maxConnections = checked.atMost(
-                LimitKeys.MAX_CONNECTIONS,
-                openFiles(checked).connections(Integer.MAX_VALUE),
-                "the limit of open files allows no more");
-        settings.connectTimeout = checked.get(LimitKeys.CONNECT_TIMEOUT);
-        settings.closeTimeout = checked.get(LimitKeys.CLOSE_TIMEOUT);
-        settings.hasStatistics = checked.get(EventKeys.STATISTICS);
-        settings.drainPerSecond = checked.get(LimitKeys.DRAIN_RATE);
-        settings.sessionExpiry = MemberSettings.timing(checked).sessionExpiry();
-        settings.sharedGroupExpiry = checked.get(LimitKeys.SHARED_GROUP_EXPIRY);
-        settings.sharedDistribution =
-                Distribution.valueOf(checked.get(LimitKeys.SHARED_DISTRIBUTION).toUpperCase(Locale.ROOT));
-        settings.protocol = new ProtocolOptions(
-                ProtocolOptions.AliasOffer.valueOf(
-                        checked.get(LimitKeys.TOPIC_ALIAS_OFFER).toUpperCase(Locale.ROOT)),
-                checked.get(LimitKeys.END_EMPTY_GROUPS),
-                checked.get(AclKeys.HIDE_DENIALS),
-                checked.get(LimitKeys.MERGE_OVERLAPS),
-                checked.get(LimitKeys.RECEIVE_MAXIMUM),
-                checked.get(AclKeys.PRIVATE_P2P),
-                checked.get(AclKeys.DROP_DENIED),
-                checked.get(LimitKeys.STRICT_STRINGS),
-                checked.get(LimitKeys.MAX_BEFORE_FIRST_ANSWER));
-        settings.restarts = new RestartSettings(
-                checked.get(ListenerKeys.DRAIN_WILL_DELAY),
-                checked.get(ListenerKeys.MOVE_TIMEOUT),
-                checked.get(ListenerKeys.MOVE_AFTER_EACH_PACKET),
-                Duration.ofSeconds(Long.getLong("mqtt.stop.seconds", 0))); // the script passes MQTT_STOP_TIMEOUT on
-        settings.serverReference = checked.get(ListenerKeys.SERVER_REFERENCE);
-        settings.maxKeepAliveSeconds = checked.get(LimitKeys.MAX_KEEP_ALIVE);
-        settings.maxPacketSize =
-                checked.atMost(LimitKeys.MAX_PACKET_SIZE, StoreSettings.LARGEST_MESSAGE, "the limit of RocketMQ");
-        settings.maxUnansweredPublishes = checked.get(LimitKeys.MAX_UNANSWERED_PUBLISHES);
-        settings.maxUnansweredBytes = checked.get(LimitKeys.MAX_UNANSWERED_BYTES);
-        settings.maxUnansweredBytesOfNode = orEighthOfHeap(checked, LimitKeys.MAX_UNANSWERED_BYTES_OF_NODE);
-        settings.maxInflight = checked.get(LimitKeys.MAX_INFLIGHT);
-        settings.maxSubscriptionsPerClient = checked.get(LimitKeys.MAX_SUBSCRIPTIONS);
-        settings.clientLimits = new ClientLimits(
-                checked.get(LimitKeys.MAX_TOPIC_LENGTH),
-                checked.get(LimitKeys.MAX_TOPIC_LEVELS),
-                checked.get(LimitKeys.MAX_CLIENT_ID_LENGTH),
-                checked.get(LimitKeys.MAX_PUBLISHES_PER_SECOND),
-                checked.get(LimitKeys.MAX_PUBLISH_BYTES_PER_SECOND));
-        settings.writeBufferHigh = checked.get(LimitKeys.WRITE_BUFFER_HIGH);
-        settings.writeBufferLow = checked.get(LimitKeys.WRITE_BUFFER_LOW);
-        settings.commitInterval = checked.get(LimitKeys.COMMIT_INTERVAL);
-        settings.retryAfter = checked.get(LimitKeys.RETRY_INTERVAL);
-        settings.maxAttempts = checked.get(LimitKeys.MAX_ATTEMPTS);
-        settings.connectionLimits = connectionLimits(checked);
-        settings.overload = new OverloadSettings(
-                checked.get(LimitKeys.DIRECT_MEMORY),
-                checked.get(LimitKeys.HEAP),
-                checked.get(LimitKeys.LOOP_LAG),
-                checked.get(LimitKeys.STORE_LATENCY),
-                checked.get(LimitKeys.PAUSE));
-        return settings.build();
-    }
-
-    private static ConnectionLimits connectionLimits(Validation checked) {
-        return new ConnectionLimits(
-                checked.get(LimitKeys.CONNECT_RATE),
-                checked.get(LimitKeys.PENDING),
-                new ConnectionLimits.PerAddress(
-                        checked.get(LimitKeys.ADDRESS_CONNECTIONS),
-                        checked.get(LimitKeys.ADDRESS_CONNECT_RATE),
-                        checked.get(LimitKeys.ADDRESS_PENDING)),
-                new ConnectionLimits.Ban(
-                        checked.get(LimitKeys.FLAPS),
-                        checked.get(LimitKeys.FLAP_WINDOW),
-                        checked.get(LimitKeys.FLAP_BAN)),
-                new ConnectionLimits.Ban(
-                        checked.get(LimitKeys.FAILURES),
-                        checked.get(LimitKeys.FAILURE_WINDOW),
-                        checked.get(LimitKeys.FAILURE_BAN)));
-    }
-
     /** Above the limit that slows publishers, since each can add one large message before it is slowed. */
     private static long pendingMemory(Validation checked) {
         long bytes = checked.get(RocketMqKeys.PENDING_MEMORY);
@@ -428,7 +344,7 @@ public record Settings(
         return bytes;
     }
 
-    private static long orEighthOfHeap(Validation checked, Key<Long> key) {
+    static long orEighthOfHeap(Validation checked, Key<Long> key) {
         long bytes = checked.get(key);
         return bytes > 0 ? bytes : checked.instead(key, Runtime.getRuntime().maxMemory() / 8, "an eighth of the heap");
     }

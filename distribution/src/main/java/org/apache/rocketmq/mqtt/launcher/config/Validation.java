@@ -38,6 +38,14 @@ final class Validation {
         faults.addAll(ConfigurationFolder.hiddenFiles(directory, environment));
     }
 
+    /** For values that the program itself sets, and that name no files. */
+    Validation(Map<Key<?>, String> texts) {
+        this.values = new Configuration(texts, Map.of(), List.of(), List.of(), List.of());
+        this.directory = Path.of("");
+        this.home = directory;
+        this.warnings = new ArrayList<>();
+    }
+
     Configuration values() {
         return values;
     }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.warmup;
+import org.apache.rocketmq.mqtt.launcher.config.ServerSettings;
 
 import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
@@ -177,15 +178,7 @@ public final class WarmUp {
     }
 
     private static ConnectSettings serverSettings() {
-        return ConnectSettings.builder()
-                .with(settings -> {
-                    settings.listeners = List.of(Listener.tcp("warm-up", "127.0.0.1", 0));
-                    settings.eventLoops = 2; // messages cross from one to the other
-                    settings.maxConnections = WarmUpClient.CONNECTIONS;
-                    settings.closeTimeout = Duration.ofMillis(100);
-                    settings.overload = new OverloadSettings(0, 0, Duration.ZERO, Duration.ZERO, Duration.ZERO);
-                })
-                .build();
+        return ServerSettings.ofWarmUp(Listener.tcp("warm-up", "127.0.0.1", 0), WarmUpClient.CONNECTIONS);
     }
 
     /** Each message passes the admission, so it has the class of the real one. */

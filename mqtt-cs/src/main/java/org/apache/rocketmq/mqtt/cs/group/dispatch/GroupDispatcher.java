@@ -21,7 +21,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.Kept;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
-import org.apache.rocketmq.mqtt.cs.share.Distribution;
+import org.apache.rocketmq.mqtt.cs.Distribution;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.cs.share.Distribution;
+import org.apache.rocketmq.mqtt.cs.Distribution;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the member for the next message of a group, as its {@link Distribution} says. Event loop only. */

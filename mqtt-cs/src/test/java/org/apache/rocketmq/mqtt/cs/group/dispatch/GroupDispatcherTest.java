@@ -29,7 +29,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.Kept;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.DeliveryMemory;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
-import org.apache.rocketmq.mqtt.cs.share.Distribution;
+import org.apache.rocketmq.mqtt.cs.Distribution;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.share;
+package org.apache.rocketmq.mqtt.cs;
 
 /** How a group chooses the member for a message. */
 public enum Distribution {
