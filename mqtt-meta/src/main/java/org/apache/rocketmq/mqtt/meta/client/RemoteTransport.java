@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +76,7 @@ final class RemoteTransport implements Transport {
     }
 
     private void askForMembers() {
-        CompletionStage<List<String>> _ = findMembers().whenComplete((addresses, fault) -> {
+        CompletionStage<List<String>> _ = ask(Replica.MEMBERS).thenApply(this::learnMembers).whenComplete((addresses, fault) -> {
             if (fault != null) {
                 lastMembers = List.of();
                 LOG.debug("no answer about the members", fault);
@@ -82,23 +84,50 @@ final class RemoteTransport implements Transport {
         });
     }
 
-    /** Returns the addresses that the leader names, each of which then has a connection. */
-    private CompletionStage<List<String>> findMembers() {
-        return ask(Replica.MEMBERS).thenApply(answer -> {
-            List<Answer.Member> members = ((Answer.ClusterView) answer).members();
-            List<String> addresses = members.stream()
-                    .map(Answer.Member::address)
-                    .filter(address -> address.contains(":"))
-                    .toList();
-            lastMembers = members;
-            addMembers(addresses);
-            return addresses;
-        });
+    /** Returns the addresses in an answer to {@link Replica#MEMBERS}, each of which then has a connection. */
+    private List<String> learnMembers(Answer answer) {
+        List<Answer.Member> members = ((Answer.ClusterView) answer).members();
+        List<String> addresses = members.stream()
+                .map(Answer.Member::address)
+                .filter(address -> address.contains(":"))
+                .toList();
+        lastMembers = members;
+        addMembers(addresses);
+        return addresses;
+    }
+
+    /**
+     * A member that has just lost the lead still answers queries, but lists only itself and the leader. An old third
+     * member would then be missed. So the list counts only if its member has led in one term before and after it.
+     */
+    private CompletionStage<List<String>> findAllMembers(@Nullable MemberLink doubted) {
+        return leaderTracker.leaderExcept(doubted).thenCompose(leader -> termOf(leader)
+                .thenCompose(before -> askAlone(leader, Replica.MEMBERS)
+                        .thenCompose(list -> termOf(leader)
+                                .thenApply(after -> after.equals(before) ? Optional.of(list) : Optional.<Answer>empty())))
+                .exceptionally(fault -> {
+                    LOG.debug("member={} does not list the members as their leader", leader, fault);
+                    return Optional.empty();
+                })
+                .thenCompose(list -> list.isPresent()
+                        ? CompletableFuture.completedStage(learnMembers(list.get()))
+                        : findAllMembers(leader)));
+    }
+
+    /** Fails unless the member leads. */
+    private static CompletionStage<Long> termOf(MemberLink member) {
+        return member.send(Kind.LEADER_CHECK, MemberRequest.CODEC.encode(new MemberRequest.ConfirmLeader()))
+                .thenApply(Codec.I64::decode);
+    }
+
+    private static CompletionStage<Answer> askAlone(MemberLink member, Query query) {
+        return member.send(Kind.LEADER_CHECK, MemberRequest.CODEC.encode(new MemberRequest.RunQuery(query)))
+                .thenApply(MetaCodec.ANSWER::decode);
     }
 
     @Override
     public CompletionStage<MemberFormats> formats() {
-        return findMembers().thenCompose(addresses -> {
+        return findAllMembers(null).thenCompose(addresses -> {
             Map<String, Integer> formats = new ConcurrentHashMap<>();
             return Stages.all(addresses.stream()
                             .map(address -> formatOf(address)
@@ -116,9 +145,8 @@ final class RemoteTransport implements Transport {
     private CompletionStage<OptionalInt> formatOf(String address) {
         CompletableFuture<OptionalInt> format = new CompletableFuture<>();
         scheduler.after(QUERY_MILLIS, () -> format.complete(OptionalInt.empty()));
-        CompletionStage<?> _ = Objects.requireNonNull(connections.get(address))
-                .send(Kind.LEADER_CHECK, MemberRequest.CODEC.encode(new MemberRequest.RunQuery(MemberFeatures.QUERY)))
-                .thenApply(bytes -> MemberFeatures.formatIn(MetaCodec.ANSWER.decode(bytes)))
+        CompletionStage<?> _ = askAlone(Objects.requireNonNull(connections.get(address)), MemberFeatures.QUERY)
+                .thenApply(MemberFeatures::formatIn)
                 .whenComplete((known, fault) -> {
                     LOG.debug("member={} format={}", address, known, fault);
                     format.complete(fault == null ? OptionalInt.of(known) : OptionalInt.empty());
