@@ -70,6 +70,7 @@ public final class Broker {
     final RefusedRequests refusalsOfSlaves;
     volatile long generationWithoutLoss; // the latest one in which this node misses no known message
     volatile boolean isRocketMq; // it has told its version; the broker in memory has none, and no consume queues
+    volatile boolean hidesConfiguration; // it has refused the last request for it
     volatile boolean mayUseDLedger = true; // until its configuration is known
     volatile boolean hasQueuesInRocksDb;
     volatile boolean hasDuplication;

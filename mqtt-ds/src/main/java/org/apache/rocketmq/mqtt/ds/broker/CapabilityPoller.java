@@ -83,6 +83,7 @@ final class CapabilityPoller {
             if (fault == null) {
                 BrokerCapabilities now = BrokerCapabilities.of(facts);
                 broker.mayUseDLedger = !facts.hasConfiguration() || facts.isOn("enableDLegerCommitLog");
+                broker.hidesConfiguration = !facts.hasConfiguration();
                 broker.isRocketMq = facts.release().isPresent();
                 broker.lightQueues.setBudget(LightQueueBudget.of(facts));
                 broker.hasQueuesInRocksDb = now.hasLightQueues() && !facts.keepsLightQueuesInFiles();

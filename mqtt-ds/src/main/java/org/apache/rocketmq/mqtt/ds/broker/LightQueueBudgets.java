@@ -176,7 +176,7 @@ final class LightQueueBudgets {
     private Risk riskOfDefault(Broker broker) {
         LightQueueBudget budget = broker.lightQueues.budget();
         int wanted = nameBudget.wanted();
-        if (budget == null) {
+        if (budget == null || broker.hidesConfiguration) {
             return broker.isForgotten() ? Risk.NONE : namesAt(broker) < wanted / 4 ? Risk.LOW : Risk.HIGH;
         }
         if (!broker.mayGetBoundary()) {

@@ -147,6 +147,15 @@ final class LightQueueWatchTest {
         assertThat(cluster.nameBudget()).isEqualTo(10_000);
     }
 
+    @Test
+    void aBrokerThatDoesNotTellItsSettingsMayHaveRocksDb() throws Exception {
+        Cluster cluster = upgradedTo(DEFAULT, "");
+
+        done(cluster.refresh());
+
+        assertThat(cluster.holdsBackNameBudget()).isTrue();
+    }
+
     private Cluster upgradedTo(NameBudget budget, String settings) throws Exception {
         brokerIs("V5_5_0", settings);
         server.showsMarkerAt(100);
