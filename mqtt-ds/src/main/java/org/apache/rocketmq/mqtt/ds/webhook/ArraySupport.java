@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
  * event, but only the second accepts an empty array, which CloudEvents allows as a batch.
  *
  * <p>A refusal of both arrays counts as a failure, so the messages wait. Some receivers read batches but want an event
- * in each. The session then tries another message, as after each repeated failure, and once the receiver accepts that
- * one, its refusals count.
+ * in each. The session then tries another message, as after each repeated failure, and gives the first one up if the
+ * receiver accepts that.
  *
  * <p>Any thread; guarded by this. Ends with the session of its forward.
  */
@@ -31,9 +31,7 @@ final class ArraySupport {
     private enum Support {
         UNKNOWN,
         READS_ARRAYS,
-        REFUSES_ARRAYS,
-        /** It has refused an empty array, and then accepted a batch. */
-        READS_ARRAYS_WITH_EVENTS
+        REFUSES_ARRAYS
     }
 
     /** @param forward for the log */
@@ -41,19 +39,11 @@ final class ArraySupport {
         this.forward = forward;
     }
 
-    /** Whether the answer to an empty array would tell anything. */
-    synchronized boolean canBeTested() {
-        return support != Support.READS_ARRAYS_WITH_EVENTS;
-    }
-
     /** Returns the answer for the session. A failure that may come from the array names the remedy. */
     synchronized Answer afterBatch(Result result) {
         Answer answer = result.answer();
         if (answer.kind() == Kind.ACCEPTED) {
-            support = switch (support) {
-                case UNKNOWN, READS_ARRAYS -> Support.READS_ARRAYS;
-                case REFUSES_ARRAYS, READS_ARRAYS_WITH_EVENTS -> Support.READS_ARRAYS_WITH_EVENTS;
-            };
+            support = Support.READS_ARRAYS;
         } else if (result.status() == UNSUPPORTED_TYPE) {
             return refusalOfArrays(result);
         } else if (result.status() == SERVER_ERROR && support == Support.UNKNOWN) {
@@ -78,7 +68,7 @@ final class ArraySupport {
             return answer;
         }
         Answer failure = refusalOfArrays(refusal);
-        if (support == Support.UNKNOWN || support == Support.READS_ARRAYS) {
+        if (support != Support.REFUSES_ARRAYS) {
             support = Support.REFUSES_ARRAYS;
             LOG.warn("{} waits: {}", forward, failure.reason());
         }

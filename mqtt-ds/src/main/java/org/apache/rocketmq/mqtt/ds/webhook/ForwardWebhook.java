@@ -61,7 +61,7 @@ public final class ForwardWebhook implements ForwardTarget {
 
     /** The session halves a refused batch, and makes a dead letter of a single message. So that refusal is checked. */
     private CompletionStage<Answer> answerToBatch(List<Item> items, Result result, Duration limit) {
-        if (result.answer().kind() != Kind.REFUSED || items.size() > 1 || !arrays.canBeTested()) {
+        if (result.answer().kind() != Kind.REFUSED || items.size() > 1) {
             return CompletableFuture.completedStage(arrays.afterBatch(result));
         }
         return afterPause(result)

@@ -284,14 +284,14 @@ final class ForwardWebhookTest {
     }
 
     @Test
-    void aReceiverThatWantsEventsInEachArrayRefusesMessagesOnceItHasAcceptedOne() {
+    void anAcceptedBatchDoesNotMakeLaterRefusalsOfArraysCount() {
         ForwardWebhook forward = forward(Mode.BATCHED);
         Item bad = item(Sample.of("bad", null, TEXT));
         statusOfArray = body -> body.equals("[]") || body.contains("bad") ? 400 : 200;
 
         assertThat(List.of(bad, item(), bad, bad))
                 .map(each -> send(forward, each).kind())
-                .containsExactly(Answer.Kind.FAILED, Answer.Kind.ACCEPTED, Answer.Kind.REFUSED, Answer.Kind.REFUSED);
+                .containsExactly(Answer.Kind.FAILED, Answer.Kind.ACCEPTED, Answer.Kind.FAILED, Answer.Kind.FAILED);
     }
 
     @Test
