@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -158,15 +160,16 @@ final class BackupTest {
         assertThat(other.resolve("conf/tls/plant.pem")).hasContent("certificate");
     }
 
-    @Test
-    void worksWithACompatibleWithThatAGatewayRefuses() throws IOException {
-        write(home, "conf/service.conf", "compatibleWith=5");
+    @ParameterizedTest
+    @ValueSource(strings = {"compatibleWith=5", "queueKeepSeconds=600"})
+    void worksWithALineThatAGatewayNowRefuses(String line) throws IOException {
+        write(home, "conf/service.conf", line);
         write(home, "data/meta/raft/log", "log");
         assertThat(run(new BackupMain(), home)).isZero();
 
         assertThat(run(new RestoreMain(), other)).isZero();
 
-        assertThat(other.resolve("conf/service.conf")).hasContent("compatibleWith=5");
+        assertThat(other.resolve("conf/service.conf")).hasContent(line);
         assertThat(other.resolve("data/meta/raft/log")).hasContent("log");
     }
 

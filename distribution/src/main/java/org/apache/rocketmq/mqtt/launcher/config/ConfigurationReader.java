@@ -56,7 +56,7 @@ public final class ConfigurationReader {
             ListenerKeys.PROXY_FROM);
 
     private final Path home;
-    private final Set<Key<?>> skipped;
+    private final Set<String> skipped;
     private final List<String> faults = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<String> doubts = new ArrayList<>();
@@ -66,7 +66,7 @@ public final class ConfigurationReader {
 
     private boolean hasPredecessorKeys;
 
-    private ConfigurationReader(Path home, Set<Key<?>> skipped) {
+    private ConfigurationReader(Path home, Set<String> skipped) {
         this.home = home;
         this.skipped = skipped;
     }
@@ -87,7 +87,7 @@ public final class ConfigurationReader {
     }
 
     /** Like {@link #read(Path, Path, Map)}, but the skipped keys keep their defaults, whatever values they are given. */
-    static Configuration readWithout(Set<Key<?>> skipped, Path directory, Path home, Map<String, String> environment) {
+    static Configuration readWithout(Set<String> skipped, Path directory, Path home, Map<String, String> environment) {
         if (ConfigurationFolder.isUnusable(directory)) {
             throw new ConfigurationException(directory + ": cannot be read (expected: a folder that the user "
                     + System.getProperty("user.name") + " can open)");
@@ -147,6 +147,9 @@ public final class ConfigurationReader {
         String value = Blanks.strip(entry.value());
         String where = path + ":" + entry.line() + ": " + name;
         Optional<Key<?>> key = Keys.find(name);
+        if (skipped.contains(name)) {
+            return;
+        }
         if (key.isEmpty()) {
             faults.add(where + ": unknown key" + suggestion(name, file));
         } else if (key.get().file() != file && key.get().hasEffect()) {
@@ -188,7 +191,7 @@ public final class ConfigurationReader {
 
     /** @param typed the value before its escapes are replaced */
     private void accept(Key<?> key, Origin origin, String where, String value, String typed) {
-        if (skipped.contains(key)) {
+        if (skipped.contains(key.name())) {
             return;
         }
         boolean isAsTyped = key.syntax().parse(value).isPresent() && !isDecoratedPath(key, origin, value, typed);
