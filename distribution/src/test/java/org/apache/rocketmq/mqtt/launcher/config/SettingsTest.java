@@ -131,7 +131,7 @@ final class SettingsTest {
     }
 
     @Test
-    void furtherGroupsFollowTheRootAndNeedFormat4() {
+    void furtherGroupsFollowTheRoot() {
         Map<String, String> keys = new HashMap<>(Map.of(
                 "MQTT_META_ADDR",
                 "a:1",
@@ -144,14 +144,6 @@ final class SettingsTest {
         assertThat(load(keys).metadata().groups())
                 .containsExactly(List.of("a:1"), List.of("b:1", "c:1"), List.of("d:1"));
 
-        keys.put("MQTT_COMPATIBLE_WITH", "9dc8cae3");
-        assertThat(TestSettings.faults(() -> load(keys)))
-                .singleElement()
-                .asString()
-                .contains("none, 4 or 5, because of metaGroups");
-        keys.put("MQTT_COMPATIBLE_WITH", "2.0.0");
-        assertThat(load(keys).metadata().groups()).hasSize(3);
-        keys.remove("MQTT_COMPATIBLE_WITH");
         for (String wrong : List.of("b:1;;c:1", "b:1;b:1", "b")) {
             keys.put("MQTT_META_GROUPS", wrong);
             assertThat(TestSettings.faults(() -> load(keys)))

@@ -27,7 +27,7 @@ public sealed interface SessionChange {
     record Moved(QueueName queue, String broker, long place) implements SessionChange {}
 
     /**
-     * These messages at or after the position in a queue were sent already, and no others. A store gets this change only.
+     * These messages at or after the position in a queue were sent already, and no others.
      *
      * @param places commit log offsets of one broker, ascending
      */
@@ -47,7 +47,7 @@ public sealed interface SessionChange {
 
     /**
      * The latest known entry of a queue. It is independent of the session's position, and an outdated one only costs a
-     * request. A store gets this change only.
+     * request.
      */
     record SawEntry(QueueName queue, String broker, KnownEntry entry) implements SessionChange {}
 

@@ -38,8 +38,8 @@ public interface Peers {
 
     /** The kinds of requests. The number is part of the protocol between nodes. */
     enum Service {
-        /** Announces new messages in light queues. */
-        ARRIVALS(1),
+        // The number 1 must not be used again.
+
         /** Closes the connection of a client that has connected to another node. */
         TAKEOVER(2),
         /** Connects the members of shared groups with the node that reads the group's messages. */

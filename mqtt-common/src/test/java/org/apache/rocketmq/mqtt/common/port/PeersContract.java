@@ -117,7 +117,7 @@ public abstract class PeersContract {
 
         assertRetry(one.ask("two", Service.TAKEOVER, Payload.EMPTY));
         assertRetry(one.ask("two", Service.TAKEOVER, Payload.ofUtf8("x")));
-        assertRetry(one.ask("two", Service.ARRIVALS, Payload.ofUtf8("x")));
+        assertRetry(one.ask("two", Service.FIGURES, Payload.ofUtf8("x")));
     }
 
     @Test
