@@ -116,6 +116,7 @@
       <includes>
         <include>LICENSE</include>
         <include>NOTICE</include>
+        <include>CHANGELOG*.md</include>
         <include>CONTRIBUTING.md</include>
         <include>SECURITY.md</include>
       </includes>

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pages describe the present. Only the page on upgrades names commits and earlier releases; others link to its formats. */
+/** Pages describe the present. Only the changelog and the page on upgrades name commits and earlier releases. */
 final class HistoryTest {
 
-    private static final String UPGRADE = "docs/operation/upgrade.md";
+    private static final List<String> WITH_HISTORY = List.of("CHANGELOG.md", "docs/operation/upgrade.md");
 
     private static final Pattern HISTORY = Pattern.compile(String.join(
             "|",
@@ -26,10 +26,10 @@ final class HistoryTest {
             "本版本|早期版本|旧版本"));
 
     @Test
-    void onlyTheUpgradePageTellsHistory() throws IOException {
+    void otherPagesTellNoHistory() throws IOException {
         List<String> found = new ArrayList<>();
         for (Path page : Page.all().keySet()) {
-            if (page.toString().replace(".zh-CN", "").equals(UPGRADE)) {
+            if (WITH_HISTORY.contains(page.toString().replace(".zh-CN", ""))) {
                 continue;
             }
             HISTORY.matcher(Files.readString(Page.REPOSITORY.resolve(page)))
@@ -37,7 +37,7 @@ final class HistoryTest {
                     .forEach(match -> found.add(page + ": " + match.group()));
         }
         assertThat(found)
-                .as("name a format instead, and link to %s#formats", UPGRADE)
+                .as("name a format instead, and link to CHANGELOG.md#formats")
                 .isEmpty();
     }
 
