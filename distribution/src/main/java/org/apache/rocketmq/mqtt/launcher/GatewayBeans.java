@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
@@ -35,10 +33,11 @@ import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.port.ClientEventListeners;
 import org.apache.rocketmq.mqtt.common.internal.stepback.LeaseWatch;
 import org.apache.rocketmq.mqtt.common.internal.stepback.StepBack;
-import org.apache.rocketmq.mqtt.common.port.RouteCopy;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -51,6 +50,7 @@ import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.Store;
@@ -373,7 +373,10 @@ class GatewayBeans {
             RetainedOrder retainedOrder,
             RetryStore retryStore,
             Authenticator authenticator,
-            Authorizer authorizer, MemoryBudget memory, Meters meters, Peers peers,
+            Authorizer authorizer,
+            MemoryBudget memory,
+            Meters meters,
+            Peers peers,
             Nodes nodes,
             PauseDetector stalls,
             Bans bans,
@@ -393,7 +396,10 @@ class GatewayBeans {
                 retainedOrder,
                 retryStore,
                 new BanCheck(bans, authenticator, tenants),
-                authorizer, memory, meters, peers,
+                authorizer,
+                memory,
+                meters,
+                peers,
                 nodes,
                 stalls,
                 ClientEventListeners.of(new TracedEvents(traces), history.before(clientEvents)),
@@ -422,7 +428,8 @@ class GatewayBeans {
                 new DeviceFeatures.Parts(
                         metadata,
                         storage,
-                        messageStore, retainedOrder,
+                        messageStore,
+                        retainedOrder,
                         bookmarks,
                         gateways,
                         tenants,
@@ -577,7 +584,8 @@ class GatewayBeans {
                                 .thenCompose(counts -> new Totals(counts.claims(), counts.sessions(), counts.retained())
                                         .ofClients(metadata.clients())),
                         new ApiPorts.Messages(
-                                messageStore, retainedOrder,
+                                messageStore,
+                                retainedOrder,
                                 storage.archive(),
                                 storage.redelivery(),
                                 routeTable,

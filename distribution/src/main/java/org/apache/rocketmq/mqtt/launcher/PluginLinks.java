@@ -97,8 +97,8 @@ final class PluginLinks {
                 .map(cause -> String.valueOf(cause.getMessage()).replace('/', '.'))
                 .filter(link -> link.contains(OURS))
                 .findFirst()
-                .<RuntimeException>map(link -> new ConfigurationException(
-                        "extension: uses what this release does not have: " + link + ADVICE))
+                .<RuntimeException>map(link ->
+                        new ConfigurationException("extension: uses what this release does not have: " + link + ADVICE))
                 .orElse(fault);
     }
 
@@ -160,11 +160,14 @@ final class PluginLinks {
         String signature = name + used.type().stringValue();
         boolean isNeighbour = ClassUtils.getPackageName(owner).equals(ClassUtils.getPackageName(user));
         load(owner)
-                .filter(type -> !String.valueOf(loader.getResource(fileOf(owner))).startsWith(jar))
+                .filter(type ->
+                        !String.valueOf(loader.getResource(fileOf(owner))).startsWith(jar))
                 .filter(type -> membersOf(type)
                         .filter(member -> signatureOf(member).equals(signature))
-                        .noneMatch(member -> isNeighbour || (isOffered(type.getModifiers()) && isOffered(member.getModifiers()))))
-                .ifPresent(type -> missing.add(name.equals("<init>") ? "a constructor of " + owner : owner + "." + name));
+                        .noneMatch(member ->
+                                isNeighbour || (isOffered(type.getModifiers()) && isOffered(member.getModifiers()))))
+                .ifPresent(
+                        type -> missing.add(name.equals("<init>") ? "a constructor of " + owner : owner + "." + name));
     }
 
     private static boolean isOffered(int modifiers) {

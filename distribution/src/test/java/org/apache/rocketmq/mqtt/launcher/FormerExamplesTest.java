@@ -37,10 +37,14 @@ final class FormerExamplesTest {
     void theAuthenticatorTheAuthorizerAndTheStoreServeClients() throws Exception {
         Path properties = Files.writeString(home.resolve("plugin.properties"), "prefix=car-\n");
         Map<String, String> keys = Map.of(
-                "MQTT_AUTH", "org.example.SerialNumbers",
-                "MQTT_AUTH_PLUGIN_FILE", properties.toString(),
-                "MQTT_ACL_CLASS", "org.example.OwnTopics",
-                "MQTT_STORE_CLASS", ExampleStore.NAME);
+                "MQTT_AUTH",
+                "org.example.SerialNumbers",
+                "MQTT_AUTH_PLUGIN_FILE",
+                properties.toString(),
+                "MQTT_ACL_CLASS",
+                "org.example.OwnTopics",
+                "MQTT_STORE_CLASS",
+                ExampleStore.NAME);
         try (RecordedJar jar = new RecordedJar(EXAMPLES);
                 Gateway gateway = jar.start(home, keys);
                 MqttClient car = client(gateway, "car-7")) {
@@ -72,7 +76,8 @@ final class FormerExamplesTest {
                 MqttClient device = client(gateway, "sn-7")) {
             device.connect(login("8"));
 
-            assertThat(RestApi.of(gateway, home).done("GET", "/clients/sn-7", "")).contains("\"anna\"");
+            assertThat(RestApi.of(gateway, home).done("GET", "/clients/sn-7", ""))
+                    .contains("\"anna\"");
             device.disconnect();
         }
     }

@@ -104,7 +104,8 @@ final class PluginApiTest {
         Method create = StoreKit.class.getDeclaredMethod("create");
 
         assertThat(create.getReturnType()).isEqualTo(Store.class);
-        assertThat(StoreKit.class.getDeclaredMethod("isDurable").getReturnType()).isEqualTo(boolean.class);
+        assertThat(StoreKit.class.getDeclaredMethod("isDurable").getReturnType())
+                .isEqualTo(boolean.class);
         assertThat(StoreKit.class.getDeclaredMethods())
                 .filteredOn(method -> Modifier.isAbstract(method.getModifiers()))
                 .containsExactly(create);
@@ -175,7 +176,8 @@ final class PluginApiTest {
 
     private static Stream<Method> methodsOf(Class<?> type) {
         return Stream.of(type.getMethods())
-                .filter(method -> OUR_TYPE.matcher(method.getDeclaringClass().getName()).matches())
+                .filter(method ->
+                        OUR_TYPE.matcher(method.getDeclaringClass().getName()).matches())
                 .filter(method -> !method.isSynthetic() && !OF_EVERY_OBJECT.contains(method.getName()));
     }
 

@@ -61,36 +61,37 @@ final class PluginLinksTest {
     @Test
     void theFaultsAreFoundWithoutAStart() throws IOException {
         try (RecordedJar _ = new RecordedJar(INTERNALS)) {
-        assertThatThrownBy(() -> Plugin.find("plugin.Narrow$WrapsSessions", Object.class))
-                .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("bean sessionStore: ");
-        assertThatThrownBy(() -> Plugin.find("plugin.LateCalls", Authenticator.class))
-                .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("LoneNode");
+            assertThatThrownBy(() -> Plugin.find("plugin.Narrow$WrapsSessions", Object.class))
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContaining("bean sessionStore: ");
+            assertThatThrownBy(() -> Plugin.find("plugin.LateCalls", Authenticator.class))
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContaining("LoneNode");
         }
     }
 
     @Test
     void aCompleteWrapperGetsTheClaimWithItsOwner() throws Exception {
         try (RecordedJar jar = new RecordedJar(INTERNALS);
-Gateway gateway = jar.start(home, Map.of("MQTT_EXTENSION", "plugin.WrapsWithProxy"));
+                Gateway gateway = jar.start(home, Map.of("MQTT_EXTENSION", "plugin.WrapsWithProxy"));
                 MqttClient client = new MqttClient(
                         "tcp://127.0.0.1:" + gateway.mqttAddress().getPort(), "device", new MemoryPersistence())) {
             client.connect();
             client.disconnect();
 
-        Collection<?> calls = (Collection<?>)
-                jar.load("plugin.WrapsWithProxy").getField("CALLS").get(null);
-        assertThat(List.<Object>copyOf(calls)).contains("claim/4");
+            Collection<?> calls = (Collection<?>)
+                    jar.load("plugin.WrapsWithProxy").getField("CALLS").get(null);
+            assertThat(List.<Object>copyOf(calls)).contains("claim/4");
         }
     }
 
     private String refusalOf(String key, String className) throws IOException {
         try (RecordedJar jar = new RecordedJar(INTERNALS)) {
-        StartException refused =
-                catchThrowableOfType(StartException.class, () -> jar.start(home, Map.of(key, className)).close());
-        assertThat(refused.exitStatus()).as(refused.getMessage()).isEqualTo(2);
-        return String.valueOf(refused.getMessage());
+            StartException refused = catchThrowableOfType(
+                    StartException.class,
+                    () -> jar.start(home, Map.of(key, className)).close());
+            assertThat(refused.exitStatus()).as(refused.getMessage()).isEqualTo(2);
+            return String.valueOf(refused.getMessage());
         }
     }
 }

@@ -79,7 +79,8 @@ final class ReplacedStoresTest {
                     .hasSize(1)
                     .isSubsetOf(MESSAGES.appended());
             assertThat(send(gateway, home, "GET", "/retained")).contains("replaced/1");
-            client.disconnect();        }
+            client.disconnect();
+        }
     }
 
     private static String send(Gateway gateway, Path home, String method, String path) throws Exception {

@@ -3,11 +3,16 @@ package org.apache.rocketmq.mqtt.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.structure.ClassGraph;
+import org.apache.rocketmq.mqtt.meta.state.DataFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -39,16 +44,22 @@ final class StructureTest {
         assertThat(graphOf(module).cycles()).containsExactlyInAnyOrderElementsOf(KNOWN.getOrDefault(module, List.of()));
     }
 
-    /** The state and its members must apply the entries of every format, and the nodes only tell the features. */
+    /** The state must apply the entries of every format. All other code only asks whether the upgrade is finished. */
     @ParameterizedTest
     @MethodSource("modules")
-    void onlyCompatPackagesAskForAFeature(String module) throws Exception {
-        assertThat(graphOf(module).usersOf("common.port.internal.Feature"))
-                .filteredOn(user -> !user.matches(".*\\.compat\\..*|meta\\.(state|member)\\..*"))
-                .isSubsetOf(
-                        "common.port.Nodes",
-                        "common.port.SingleNode",
-                        "meta.client.lease.MetaNodes");
+    void onlyTheStateAsksForAFeatureOfAnOldFormat(String module) throws Exception {
+        Pattern old =
+                Pattern.compile("\\bFeature\\.(" + String.join("|", Feature.namesIn(DataFormat.NEWEST - 1)) + ")\\b");
+        List<Path> users = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "main", "java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (old.matcher(Files.readString(file)).find()) {
+                    users.add(file);
+                }
+            }
+        }
+
+        assertThat(users).allMatch(file -> file.toString().matches(".*/meta/(state/.*|member/Replica\\.java)"));
     }
 
     /** Another protocol can then use these packages as they are. */

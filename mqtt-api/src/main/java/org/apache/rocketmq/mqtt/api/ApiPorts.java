@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.port.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.queue.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.state.StoredForwards;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;

@@ -176,7 +176,8 @@ final class Resources {
                 new Waits(messages.routes(), ports.queues(), host),
                 new AnswerTopics(ports.devices().forwards().bookmarks(), host),
                 ports.devices().publishedReceipts());
-        TopicResource topics = new TopicResource(insight.topics(), insight.subscriptions(), messages.retained().store(), calls);
+        TopicResource topics = new TopicResource(
+                insight.topics(), insight.subscriptions(), messages.retained().store(), calls);
         MessageResource stored = new MessageResource(
                 messages.archive(),
                 messages.routes(),

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
@@ -45,6 +44,7 @@ import org.apache.rocketmq.mqtt.api.signin.SignInSettings;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connection;
@@ -177,7 +177,9 @@ final class TestGateway implements AutoCloseable {
                 wanted -> isDraining = wanted,
                 this::forgetBroker,
                 () -> CompletableFuture.completedStage(new Totals(2, 3, 4)),
-                new ApiPorts.Messages(messages, new RetainedOrder(retained, Host.system()),
+                new ApiPorts.Messages(
+                        messages,
+                        new RetainedOrder(retained, Host.system()),
                         new FakeArchive(messages.queueOf(new TopicFilter("a/#")), messages),
                         (client, message) -> {
                             redelivered.add(client + " " + message.topic());

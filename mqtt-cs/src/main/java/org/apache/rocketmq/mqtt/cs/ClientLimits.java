@@ -15,5 +15,4 @@ public record ClientLimits(
         int maxTopicLevels,
         int maxClientIdLength,
         int maxPublishesPerSecond,
-        int maxPublishBytesPerSecond) {
-}
+        int maxPublishBytesPerSecond) {}

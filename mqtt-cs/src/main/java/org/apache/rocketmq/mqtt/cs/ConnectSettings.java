@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.cs;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Settings of the MQTT server: listeners, time-outs and limits. The launcher has the defaults, and has checked the
@@ -75,5 +74,4 @@ public record ConnectSettings(
         OverloadSettings overload,
         boolean hasStatistics,
         ProtocolOptions protocol,
-        RestartSettings restarts) {
-}
+        RestartSettings restarts) {}

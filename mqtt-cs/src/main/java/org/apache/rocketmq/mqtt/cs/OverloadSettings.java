@@ -12,5 +12,4 @@ import java.time.Duration;
  * @param longestPause longest pause between two packets of a slowed publisher
  */
 public record OverloadSettings(
-        int directMemoryPercent, int heapPercent, Duration loopLag, Duration storeLatency, Duration longestPause) {
-}
+        int directMemoryPercent, int heapPercent, Duration loopLag, Duration storeLatency, Duration longestPause) {}

@@ -12,5 +12,4 @@ import java.time.Duration;
  * @param stopTimeout after which a stopping process is killed; 0 if it is not known
  */
 public record RestartSettings(
-        Duration willDelay, Duration moveTimeout, boolean movesAfterEachPacket, Duration stopTimeout) {
-}
+        Duration willDelay, Duration moveTimeout, boolean movesAfterEachPacket, Duration stopTimeout) {}

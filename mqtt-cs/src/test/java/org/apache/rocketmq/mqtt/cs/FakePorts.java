@@ -1,15 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
-import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
-import org.apache.rocketmq.mqtt.common.internal.port.LocalRoutes;
-import org.apache.rocketmq.mqtt.common.model.KnownEntry;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
-import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
-import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
-import java.util.Collection;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,14 +25,15 @@ import org.apache.rocketmq.mqtt.common.internal.access.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
-import org.apache.rocketmq.mqtt.common.port.MessageStore;
-import org.apache.rocketmq.mqtt.common.port.LightQueues;
-import org.apache.rocketmq.mqtt.common.port.WillStore;
+import org.apache.rocketmq.mqtt.common.internal.port.LocalRoutes;
 import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -50,24 +44,30 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMessageStore;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.LightQueues.Interest;
 import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
+import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable.RouteListener;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.port.WillStore;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 import org.jspecify.annotations.Nullable;
@@ -259,49 +259,49 @@ public final class FakePorts {
 
         @Override
         public CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
-            return claims.pass(() -> metadata.unpark(parked, seal))
-                    .thenCompose(this::answer);
+            return claims.pass(() -> metadata.unpark(parked, seal)).thenCompose(this::answer);
         }
 
         @Override
         public CompletionStage<Claimed> claim(ClaimRequest request) {
-            return claims.pass(() -> metadata.claim(request))
+            return claims.pass(() -> metadata.claim(request)).thenCompose(this::answer);
+        }
+
+        @Override
+        public CompletionStage<Answer> claim(
+                ClaimRequest request, Person holder, long approvedEpoch, BooleanSupplier isWanted) {
+            return claims.pass(() -> metadata.claim(request, holder, approvedEpoch, isWanted))
                     .thenCompose(this::answer);
         }
 
-    @Override
-    public CompletionStage<Answer> claim(ClaimRequest request, Person holder, long approvedEpoch, BooleanSupplier isWanted) {
-        return claims.pass(() -> metadata.claim(request, holder, approvedEpoch, isWanted)).thenCompose(this::answer);
-    }
-
-    @Override
-    public CompletionStage<Claimed> claimForOperator(ClaimRequest request) {
-        return claims.pass(() -> metadata.claimForOperator(request)).thenCompose(this::answer);
-    }
+        @Override
+        public CompletionStage<Claimed> claimForOperator(ClaimRequest request) {
+            return claims.pass(() -> metadata.claimForOperator(request)).thenCompose(this::answer);
+        }
 
         private <T> CompletionStage<T> answer(T claimed) {
             return claimAnswers.pass(() -> CompletableFuture.completedStage(claimed));
         }
 
-    @Override
-    public Pack newPack() {
-        return this::writeTaken;
-    }
+        @Override
+        public Pack newPack() {
+            return this::writeTaken;
+        }
 
-    @Override
-    public CompletionStage<Optional<List<SessionChange>>> findLateEnd(Claim fenced) {
-        return metadata.findLateEnd(fenced);
-    }
+        @Override
+        public CompletionStage<Optional<List<SessionChange>>> findLateEnd(Claim fenced) {
+            return metadata.findLateEnd(fenced);
+        }
 
-    @Override
-    public boolean keepsRoutes(Collection<TopicFilter> filters) {
-        return metadata.keepsRoutes(filters);
-    }
+        @Override
+        public boolean keepsRoutes(Collection<TopicFilter> filters) {
+            return metadata.keepsRoutes(filters);
+        }
 
-    @Override
-    public void onLoss(Runnable listener) {
-        metadata.onLoss(listener);
-    }
+        @Override
+        public void onLoss(Runnable listener) {
+            metadata.onLoss(listener);
+        }
 
         @Override
         public CompletionStage<Void> write(Claim claim, List<SessionChange> changes) {
@@ -326,25 +326,25 @@ public final class FakePorts {
     }
 
     private final class GatedWills implements WillStore {
-    @Override
-    public CompletionStage<Void> discard(Claim claim) {
-        return releases.pass(() -> metadata.discard(claim));
-    }
+        @Override
+        public CompletionStage<Void> discard(Claim claim) {
+            return releases.pass(() -> metadata.discard(claim));
+        }
 
-    @Override
-    public CompletionStage<Boolean> isDueHere(Claim claim) {
-        return metadata.isDueHere(claim).thenApply(isDue -> isDue && !foreignWills.contains(claim.client()));
-    }
+        @Override
+        public CompletionStage<Boolean> isDueHere(Claim claim) {
+            return metadata.isDueHere(claim).thenApply(isDue -> isDue && !foreignWills.contains(claim.client()));
+        }
 
         @Override
         public CompletionStage<Void> offerToClientsNode(Claim ended) {
             return CompletableFuture.completedStage(null); // there is no other
         }
 
-    @Override
-    public CompletionStage<Void> whenNotDue(Claim ended) {
-        return metadata.whenNotDue(ended);
-    }
+        @Override
+        public CompletionStage<Void> whenNotDue(Claim ended) {
+            return metadata.whenNotDue(ended);
+        }
 
         @Override
         public boolean takeFirstAttempt(DueWill will) {
@@ -368,10 +368,10 @@ public final class FakePorts {
             return puts.pass(() -> metadata.put(message, origin, precedence));
         }
 
-    @Override
-    public int sequenceOf(TopicName topic) {
-        return metadata.sequenceOf(topic);
-    }
+        @Override
+        public int sequenceOf(TopicName topic) {
+            return metadata.sequenceOf(topic);
+        }
 
         @Override
         public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
@@ -403,10 +403,10 @@ public final class FakePorts {
             return isAnnouncing;
         }
 
-    @Override
-    public void checkSize(Message message) {
-        store.checkSize(message);
-    }
+        @Override
+        public void checkSize(Message message) {
+            store.checkSize(message);
+        }
 
         @Override
         public CompletionStage<Void> append(Message message) {
@@ -506,7 +506,12 @@ public final class FakePorts {
         }
 
         @Override
-        public Interest resume(QueueName queue, StartPoint from, Map<String, KnownEntry> known, QueueListener listener, Executor executor) {
+        public Interest resume(
+                QueueName queue,
+                StartPoint from,
+                Map<String, KnownEntry> known,
+                QueueListener listener,
+                Executor executor) {
             return store.resume(queue, from, known, listener, executor);
         }
 
@@ -521,20 +526,20 @@ public final class FakePorts {
                     knowsLogEnds ? store.startPoint(filter) : CompletableFuture.completedStage(StartPoint.EARLIEST));
         }
 
-    @Override
-    public CompletionStage<StartPoint> startPointBeforeRoute(TopicFilter filter) {
-        return startPoint(filter);
-    }
+        @Override
+        public CompletionStage<StartPoint> startPointBeforeRoute(TopicFilter filter) {
+            return startPoint(filter);
+        }
 
-    @Override
-    public boolean canDeliver() {
-        return store.canDeliver();
-    }
+        @Override
+        public boolean canDeliver() {
+            return store.canDeliver();
+        }
 
-    @Override
-    public boolean expectResume(QueueName queue, Map<String, KnownEntry> known) {
-        return store.expectResume(queue, known);
-    }
+        @Override
+        public boolean expectResume(QueueName queue, Map<String, KnownEntry> known) {
+            return store.expectResume(queue, known);
+        }
 
         @Override
         public CompletionStage<Void> routeAdded(TopicFilter filter) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
-import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -21,12 +19,13 @@ import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.BrokerProbe;
 import org.apache.rocketmq.mqtt.common.internal.port.LeaseNotices;
 import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.port.TopicAdmission;
-import org.apache.rocketmq.mqtt.common.port.RouteCopy;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -43,6 +42,7 @@ import org.apache.rocketmq.mqtt.common.port.NoPeers;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Redelivery;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
@@ -214,7 +214,8 @@ public final class DataServer implements AutoCloseable {
                 meters);
         queues = new QueueDirectory(routes, settings.hasPrivateP2p());
         RecentBursts bursts = new RecentBursts();
-        boundaries = new Boundaries(cluster, bookmarks, gateways.nodes().self(), routes, this::mayAnnounceBoundary, scheduler);
+        boundaries = new Boundaries(
+                cluster, bookmarks, gateways.nodes().self(), routes, this::mayAnnounceBoundary, scheduler);
         buckets = new BucketUse(bookmarks, gateways.nodes().self(), routes, boundaries, scheduler);
         inspector = new QueueInspector(cluster, buckets, new QueueScanner(cluster, buckets));
         QueuePlacement placement = new QueuePlacement(

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
-import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.directory.TopicRules;
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
 import org.apache.rocketmq.mqtt.ds.read.ReadSettings;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;

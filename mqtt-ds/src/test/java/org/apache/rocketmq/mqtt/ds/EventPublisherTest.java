@@ -192,7 +192,7 @@ final class EventPublisherTest {
         String prefix = "$SYS/brokers/+/clients/pump/";
         TopicFilter filter = new TopicFilter("a/+");
         List<ClientEvent.Granted> granted = List.of(
-                new ClientEvent.Granted(filter, Qos.AT_LEAST_ONCE),
+                new ClientEvent.Granted(filter, Qos.AT_LEAST_ONCE, SubscriptionOptions.NONE),
                 new ClientEvent.Granted(
                         new TopicFilter("b"), Qos.AT_MOST_ONCE, new SubscriptionOptions(true, false, 0)));
         try (EventPublisher publisher = publisher(ONE, QUIET, name -> 0);
@@ -275,7 +275,8 @@ final class EventPublisherTest {
     private EventPublisher sender(Gateway gateway, Receiver receiver, Duties duties) {
         return publisher(
                 gateway,
-                new EventPublisher.Settings(topic, false, Optional.of(new WebhookSettings(receiver.url(), "", false, ""))),
+                new EventPublisher.Settings(
+                        topic, false, Optional.of(new WebhookSettings(receiver.url(), "", false, ""))),
                 name -> 0,
                 duties);
     }

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.util.Map;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -335,8 +335,9 @@ final class PublisherOrderTest {
                 .toList())));
         assertThat(references()).isEqualTo(10);
         CompletableFuture<SharedQueue> queue = new CompletableFuture<>();
-        LightQueues.Interest interest =
-                b.server.queues().resume(b.server.queues().queueOf(filter), from, Map.of(), queue::complete, Runnable::run);
+        LightQueues.Interest interest = b.server
+                .queues()
+                .resume(b.server.queues().queueOf(filter), from, Map.of(), queue::complete, Runnable::run);
         try (interest) {
             await().atMost(20, SECONDS).until(() -> done(queue).window().end() == 11);
             assertThat(done(done(queue).fetch(1, 32)).messages()).hasSize(2);

@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +39,7 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.embedded.SdkClients;
@@ -184,10 +184,10 @@ final class RestartTest {
                         .thenApply(withoutRevision -> new Put(1, false));
             }
 
-    @Override
-    public int sequenceOf(TopicName name) {
-        return 0;
-    }
+            @Override
+            public int sequenceOf(TopicName name) {
+                return 0;
+            }
 
             @Override
             public CompletionStage<Page> find(TopicFilter filter, TopicName after, int maxBytes, long asOf) {

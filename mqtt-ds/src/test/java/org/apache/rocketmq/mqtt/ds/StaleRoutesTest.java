@@ -18,11 +18,11 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.embedded.SdkClients;
@@ -64,7 +64,9 @@ final class StaleRoutesTest {
                             : stale.server.store().append(message));
         }
         done(Stages.all(acknowledged));
-        done(stale.server.store().appendOnce(DeviceMessage.of(first + "/2", "2", Qos.EXACTLY_ONCE), first + 2, true, () -> true));
+        done(stale.server
+                .store()
+                .appendOnce(DeviceMessage.of(first + "/2", "2", Qos.EXACTLY_ONCE), first + 2, true, () -> true));
         done(publish(stale, "/p2p/" + first, "direct"));
         done(publish(stale, "/0", "last"));
 

@@ -61,8 +61,9 @@ final class Subscriber implements AutoCloseable {
 
     private Subscriber(LightQueues queues, QueueName queue, StartPoint from, boolean resumed) {
         this.from = from;
-        this.interest =
-                resumed ? queues.resume(queue, from, Map.of(), this::read, loop) : queues.watch(queue, from, this::read, loop);
+        this.interest = resumed
+                ? queues.resume(queue, from, Map.of(), this::read, loop)
+                : queues.watch(queue, from, this::read, loop);
     }
 
     private void read(SharedQueue queue) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
-import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashSet;
@@ -16,6 +14,8 @@ import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -59,7 +59,10 @@ final class TestGateways implements AutoCloseable {
                     changes.apply(new TestSettings(SharedRocketMq.get().namesrvAddr()))
                             .build(),
                     new DataServer.Metadata(
-                            canLag ? lag : routes, metadata, new RetainedOrder(metadata, Host.system()), new Gateways(member, member, member)),
+                            canLag ? lag : routes,
+                            metadata,
+                            new RetainedOrder(metadata, Host.system()),
+                            new Gateways(member, member, member)),
                     scheduler,
                     new PauseDetector(),
                     Tracer.NONE,

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
-import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.NoPeers;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
@@ -13,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess.Tls;
 import org.apache.rocketmq.mqtt.ds.directory.TopicRules;
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.apache.rocketmq.mqtt.ds.send.ClientIdUse;
@@ -110,7 +112,8 @@ public final class TestSettings {
     /** The metadata of a single node. */
     static DataServer.Metadata singleNode(RouteTable routes, Bookmarks bookmarks, RetainedStore retained) {
         SingleNode node = new SingleNode("alone");
-        return new DataServer.Metadata(routes, bookmarks, retained, new Gateways(node, new NoPeers(), node));
+        return new DataServer.Metadata(
+                routes, bookmarks, new RetainedOrder(retained, Host.system()), new Gateways(node, new NoPeers(), node));
     }
 
     public StoreSettings build() {
@@ -139,6 +142,7 @@ public final class TestSettings {
                 false,
                 MAX_NUMBERED_TOPICS,
                 topicAccess,
-                clientIdUse, NameBudget.NONE);
+                clientIdUse,
+                NameBudget.NONE);
     }
 }

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,7 +11,6 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -22,7 +20,9 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import org.apache.rocketmq.mqtt.common.port.PlannedRestartContract;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.junit.jupiter.api.Test;
@@ -81,8 +81,10 @@ final class EmbeddedPlannedRestartTest extends PlannedRestartContract {
         SessionStore sessions = embedded.get().metadata.sessions();
         SessionStore parking = (SessionStore) sessions;
         ClientId client = new ClientId("impatient");
-        Claim parked =
-                sessions.claim(Claims.of(client, true, null)).toCompletableFuture().join().claim();
+        Claim parked = sessions.claim(Claims.of(client, true, null))
+                .toCompletableFuture()
+                .join()
+                .claim();
         parking.park(parked, List.of(), SEAL, Duration.ofHours(1))
                 .toCompletableFuture()
                 .join();

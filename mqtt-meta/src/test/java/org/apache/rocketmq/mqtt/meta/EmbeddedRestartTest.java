@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -27,6 +26,7 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
@@ -322,7 +322,8 @@ final class EmbeddedRestartTest {
                 List<TopicFilter> found = new ArrayList<>();
                 embedded.metadata.routes().match(new TopicName("t/" + i), found::add);
                 assertThat(found).containsExactly(new TopicFilter("t/" + i));
-                Claimed claimed = done(embedded.metadata.sessions().claim(Claims.of(new ClientId("dev-" + i), false, null)));
+                Claimed claimed =
+                        done(embedded.metadata.sessions().claim(Claims.of(new ClientId("dev-" + i), false, null)));
                 assertThat(claimed.isPresent()).isTrue();
                 if (continuesEpochs) {
                     assertThat(claimed.claim().epoch())

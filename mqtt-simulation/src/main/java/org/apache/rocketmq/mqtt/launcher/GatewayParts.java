@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -19,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.state.Forward;
 import org.apache.rocketmq.mqtt.common.internal.stepback.StepBack;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -123,7 +123,10 @@ public final class GatewayParts {
                     retained,
                     storage.retries(),
                     authenticator,
-                    authorizer, storage.memory(), meters, peering.peers(),
+                    authorizer,
+                    storage.memory(),
+                    meters,
+                    peering.peers(),
                     metadata.nodes(),
                     pauses,
                     beans.bans(metadata.bookmarks(), scheduler, host),

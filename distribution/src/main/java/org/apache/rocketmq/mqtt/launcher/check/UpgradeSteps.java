@@ -143,7 +143,7 @@ record UpgradeSteps(Settings settings, StoredSite site, boolean hasOwnFiles) {
                         : " of the tenant " + forward.tenant().name());
         return "the forward " + name + " has the mode legacy, and becomes "
                 + (forward.mode() == Forward.Mode.BATCHED
-                        ? "batched. Unless its receiver reads arrays of events, save it with --mode structured first"
+                        ? "batched. Unless its receiver reads arrays of events, save it with --mode structured first: Google's Functions Framework accepts arrays and drops them"
                         : "structured")
                 + ". Payloads such as 21.5 or true then arrive as strings";
     }

@@ -19,8 +19,8 @@ public record HomeFiles(Path metaDirectory, Path nodeDirectory, SortedMap<String
     /** @throws ConfigurationException with all values that are not allowed */
     public static HomeFiles load(Path directory, Path home, Map<String, String> environment) {
         // A stored backup may have lines with which no gateway starts any more, and must still be restored.
-        Configuration values =
-                ConfigurationReader.readWithout(Set.of(ClusterKeys.COMPATIBLE_WITH.name(), "queueKeepSeconds"), directory, home, environment);
+        Configuration values = ConfigurationReader.readWithout(
+                Set.of(ClusterKeys.COMPATIBLE_WITH.name(), "queueKeepSeconds"), directory, home, environment);
         SortedMap<String, Path> files = new TreeMap<>();
         for (Key<?> key : Keys.ALL) {
             if (key.syntax().isForPaths() && values.get(key) instanceof String path && !path.isEmpty()) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.storage;
 
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -23,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.internal.state.Forward;
 import org.apache.rocketmq.mqtt.common.internal.state.StoredForwards;
 import org.apache.rocketmq.mqtt.common.internal.store.DelayedMessages;
 import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.internal.timetable.TimetableWorker;
 import org.apache.rocketmq.mqtt.common.model.Message;

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.warmup;
-import org.apache.rocketmq.mqtt.launcher.config.ServerSettings;
 
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
-import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -17,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.port.MemoryMetadata;
 import org.apache.rocketmq.mqtt.common.internal.port.MemoryRoutes;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -28,7 +26,6 @@ import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Network;
-import org.apache.rocketmq.mqtt.cs.OverloadSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
@@ -40,9 +37,11 @@ import org.apache.rocketmq.mqtt.ds.Gateways;
 import org.apache.rocketmq.mqtt.ds.StoreSettings;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.broker.memory.MemoryRocketMq;
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.apache.rocketmq.mqtt.ds.send.ClientIdUse;
+import org.apache.rocketmq.mqtt.launcher.config.ServerSettings;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -174,7 +173,8 @@ public final class WarmUp {
                 true,
                 0,
                 TopicAccess.ALL,
-                ClientIdUse.NONE, NameBudget.NONE);
+                ClientIdUse.NONE,
+                NameBudget.NONE);
     }
 
     private static ConnectSettings serverSettings() {
@@ -198,7 +198,9 @@ public final class WarmUp {
     private static Ports ports(
             DataServer store,
             MemoryRoutes routes,
-            MemoryMetadata metadata, RetainedOrder retained, SingleNode node,
+            MemoryMetadata metadata,
+            RetainedOrder retained,
+            SingleNode node,
             PauseDetector pauses,
             Meters meters) {
         return new Ports(
@@ -207,7 +209,9 @@ public final class WarmUp {
                 routes,
                 metadata,
                 metadata,
-                metadata, retained, store.retries(),
+                metadata,
+                retained,
+                store.retries(),
                 credentials -> CompletableFuture.completedStage(new Authenticator.Accepted("")),
                 RuleAuthorizer.open(null, true, meters), // with another class, the JVM would discard the compiled code
                 store.memory(),

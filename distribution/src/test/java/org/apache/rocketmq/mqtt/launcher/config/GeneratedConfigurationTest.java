@@ -21,7 +21,6 @@ final class GeneratedConfigurationTest {
 
     private static final int LINE_WIDTH = 120;
 
-
     private static final String COMMON_TITLE = "Keys that most sites set";
 
     /** They stand first, in the page and in their files, and not again in their groups. */
@@ -178,8 +177,7 @@ final class GeneratedConfigurationTest {
     private static String sample(Key<?> key) {
         String values = values(key);
         String comment = plain(key.description()) + (values.equals("any text") ? "" : " (" + values + ")");
-        return wrap(comment) + "#" + key.name() + "="
-                + key.fallback() + "\n";
+        return wrap(comment) + "#" + key.name() + "=" + key.fallback() + "\n";
     }
 
     private static String plain(String markdown) {

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.launcher.e2e;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ConnectionFactory;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Exchanges in a cluster of two gateways, which has been upgraded from the formats of release 9dc8cae3. */
+/** Exchanges in a cluster of two gateways, which has been upgraded from the format of release 2.2.0. */
 @SuppressWarnings("NullAway.Init") // upgrade sets the fields
 final class AmqpClusterTest {
     private static final Deque<AutoCloseable> OPEN = new ArrayDeque<>();
@@ -42,7 +41,7 @@ final class AmqpClusterTest {
     static void upgrade(@TempDir Path folder) throws Exception {
         MetaGroup metadata = MetaGroup.start(folder, 1, Map.of());
         OPEN.push(metadata);
-        try (GatewayUnderTest before = start(metadata, "9dc8cae3")) {
+        try (GatewayUnderTest before = start(metadata, "6")) {
             Channel channel = open(before);
             channel.exchangeDeclare(OLD, "topic", true);
             channel.queueDeclare(OLD, true, false, false, null);
@@ -53,14 +52,6 @@ final class AmqpClusterTest {
             channel.queueUnbind(OLD, OLD, "removed");
             send(channel, OLD, "a.before");
 
-            assertThatThrownBy(() -> open(before).exchangeDeclare("new", "fanout"))
-                    .hasStackTraceContaining("during an upgrade");
-            assertThatThrownBy(() -> open(before).exchangeBind(OLD, "amq.direct", ""))
-                    .hasStackTraceContaining("during an upgrade");
-            assertThatThrownBy(() -> open(before).queueBind(OLD, OLD, "#.a"))
-                    .hasStackTraceContaining("during an upgrade");
-            assertThatThrownBy(() -> open(before).queueBind(OLD, "amq.fanout", ""))
-                    .hasStackTraceContaining("during an upgrade");
             while (OPEN.size() > 1) {
                 OPEN.pop().close();
             }

@@ -24,13 +24,13 @@ import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.jspecify.annotations.Nullable;
@@ -226,8 +226,7 @@ public final class Exchanges {
 
     /** See {@link org.apache.rocketmq.mqtt.cs.group.QueueProtocol#awaitPublishers}. */
     public CompletionStage<Void> awaitPublishers() {
-        CompletableFuture<Void> over = routes
-                .knownToAll()
+        CompletableFuture<Void> over = routes.knownToAll()
                 .thenCompose(known -> Stages.all(nodes.living().stream()
                         .map(node ->
                                 node.name().equals(nodes.self()) ? finishSends() : peers.finishAt(node.name(), tenant))
@@ -265,8 +264,7 @@ public final class Exchanges {
 
     /** Whether any queue is bound to an exchange that {@link Topology#isListed}. */
     public CompletionStage<Boolean> hasListedQueue(String exchange) {
-        return routes
-                .requireLatest()
+        return routes.requireLatest()
                 .thenApply(known -> router.listed().exchanges(tenant).contains(exchange));
     }
 

@@ -89,7 +89,8 @@ public final class MetadataTest implements Scenario {
             StartPoint from = new StartPoint(Map.of("broker-a", 1_000_000L + index));
             changes.add(new SessionChange.Subscribed(filter, Qos.AT_LEAST_ONCE, queue, from));
         }
-        return store.claim(new SessionStore.ClaimRequest(new ClientId("device-" + index), false, SessionStore.ClaimRequest.LONGEST, null, Map.of()))
+        return store.claim(new SessionStore.ClaimRequest(
+                        new ClientId("device-" + index), false, SessionStore.ClaimRequest.LONGEST, null, Map.of()))
                 .thenCompose(claimed -> store.release(claimed.claim(), changes));
     }
 

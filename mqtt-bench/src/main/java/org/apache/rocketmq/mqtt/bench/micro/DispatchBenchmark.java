@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.micro;
 
-import org.apache.rocketmq.mqtt.common.port.SingleNode;
-import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.ReferenceCountUtil;
@@ -10,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -19,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMessageStore;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
@@ -90,7 +90,12 @@ public class DispatchBenchmark extends MicroBenchmark {
         routes.add(FILTER);
         store = new InMemoryMessageStore(routes);
         InMemoryMetadata metadata = new InMemoryMetadata(routes);
-        MessageCache cache = new MessageCache(MemoryBudget.ofGateway(Runtime.getRuntime().maxMemory() / 8, new CountingMeters()), store, DevicePorts.NONE.replays(), metadata, new CountingMeters());
+        MessageCache cache = new MessageCache(
+                MemoryBudget.ofGateway(Runtime.getRuntime().maxMemory() / 8, new CountingMeters()),
+                store,
+                DevicePorts.NONE.replays(),
+                metadata,
+                new CountingMeters());
         Duration never = Duration.ofHours(1);
         delivery = new EventLoopDelivery(
                 Host.system(),

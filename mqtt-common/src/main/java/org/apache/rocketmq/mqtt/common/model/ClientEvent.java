@@ -41,18 +41,15 @@ public record ClientEvent(ClientId client, long epoch, long sequence, long atMil
         public Subscribed {
             subscriptions = List.copyOf(subscriptions);
         }
-
     }
 
-    public record Granted(TopicFilter filter, Qos qos, SubscriptionOptions options) {
-    }
+    public record Granted(TopicFilter filter, Qos qos, SubscriptionOptions options) {}
 
     /** The client ended these subscriptions with one UNSUBSCRIBE packet. The user is as in {@link Connection}. */
     public record Unsubscribed(List<TopicFilter> filters, String user) implements Change {
         public Unsubscribed {
             filters = List.copyOf(filters);
         }
-
     }
 
     /** RocketMQ or the metadata did not answer, or no broker has light queues: a subscription failed. Only for operators. */

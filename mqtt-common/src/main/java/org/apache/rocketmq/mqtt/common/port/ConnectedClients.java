@@ -117,9 +117,7 @@ public interface ConnectedClients {
     }
 
     /** @param behind an estimate of the waiting messages; -1 for a shared subscription, whose members have no messages of their own */
-    record Subscribed(TopicFilter filter, Qos qos, long behind, SubscriptionOptions options) {
-
-    }
+    record Subscribed(TopicFilter filter, Qos qos, long behind, SubscriptionOptions options) {}
 
     /** How much a client published in the last minute, as an average. The bytes are those of topics and payloads. */
     record Publisher(ClientId client, double messagesPerSecond, double bytesPerSecond) {}

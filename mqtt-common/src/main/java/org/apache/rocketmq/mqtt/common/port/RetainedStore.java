@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
-import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.jspecify.annotations.Nullable;
 
 /** Stores retained messages durably (MQTT 3.1.1 section 3.3.1.3). Safe for any thread; no method blocks. */
@@ -50,8 +50,7 @@ public interface RetainedStore {
          * @param endedAtMillis when the connection has ended, in Unix milliseconds; 0 if that is not known
          * @param wasHeld whether the will has waited for a drain or a lease since
          */
-        record OfWill(Claim claim, long endedAtMillis, boolean wasHeld) implements Origin {
-        }
+        record OfWill(Claim claim, long endedAtMillis, boolean wasHeld) implements Origin {}
 
         /**
          * A backend service published the message. If it is stored already, it may be read repeatedly, and never
@@ -98,6 +97,5 @@ public interface RetainedStore {
         public Page {
             messages = List.copyOf(messages);
         }
-
     }
 }

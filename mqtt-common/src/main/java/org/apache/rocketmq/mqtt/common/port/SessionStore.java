@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.model.Payload;
-import java.util.function.BooleanSupplier;
-import java.util.Collection;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +48,8 @@ public interface SessionStore {
      * @param isWanted asked on any thread while the claim {@linkplain #park waits for a move}. It fails with
      *     RETRY when the client has given up, because it would take over the client's next attempt at another gateway
      */
-    CompletionStage<Answer> claim(ClaimRequest request, Authorizer.Person holder, long approvedEpoch, BooleanSupplier isWanted);
+    CompletionStage<Answer> claim(
+            ClaimRequest request, Authorizer.Person holder, long approvedEpoch, BooleanSupplier isWanted);
 
     /**
      * Claims a client, but makes a will of {@link #delayWill} due instead of cancelling it. Fails with RETRY, and has
@@ -195,7 +196,6 @@ public interface SessionStore {
                 @Nullable String previousNode) {
             this(claim, isPresent, state, overtaken, previousNode, UNKNOWN);
         }
-
     }
 
     sealed interface Answer {}
@@ -218,7 +218,8 @@ public interface SessionStore {
             Authorizer.@Nullable Person holder,
             SessionState state,
             @Nullable Will will,
-            @Nullable String node) implements Answer {
+            @Nullable String node)
+            implements Answer {
 
         public Occupied with(SessionState whole) {
             return new Occupied(claim, holder, whole, will, node);

@@ -92,5 +92,4 @@ public final class GatewayException extends RuntimeException {
     public @Nullable String quota() {
         return quota;
     }
-
 }

@@ -14,5 +14,4 @@ public interface Scheduler {
     interface RepeatingTask {
         void stop();
     }
-
 }

@@ -229,5 +229,4 @@ public final class Pem {
     private static GatewayException invalid(Path file, String what, @Nullable Exception cause) {
         return new GatewayException(Category.FATAL, file + ": " + what, cause);
     }
-
 }

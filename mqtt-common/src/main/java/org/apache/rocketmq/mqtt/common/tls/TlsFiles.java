@@ -24,5 +24,4 @@ public record TlsFiles(Path certificate, Path key, Path trust, Duration checkInt
     public TlsFiles withCheckInterval(Duration interval) {
         return new TlsFiles(certificate, key, trust, interval);
     }
-
 }

@@ -195,15 +195,15 @@ public final class InMemoryCluster {
             renewals.add(listener);
         }
 
-    @Override
-    public boolean isLeaseUnchecked() {
-        return false;
-    }
+        @Override
+        public boolean isLeaseUnchecked() {
+            return false;
+        }
 
-    @Override
-    public boolean isEmptyRun() {
-        return false;
-    }
+        @Override
+        public boolean isEmptyRun() {
+            return false;
+        }
 
         @Override
         public void listen(Runnable changed) {
@@ -293,11 +293,11 @@ public final class InMemoryCluster {
             }
         }
 
-    /** The host of a killed node is silent. */
-    @Override
-    public boolean hasStopped(String node) {
-        return false;
-    }
+        /** The host of a killed node is silent. */
+        @Override
+        public boolean hasStopped(String node) {
+            return false;
+        }
 
         @Override
         public boolean isLinked(String to) {

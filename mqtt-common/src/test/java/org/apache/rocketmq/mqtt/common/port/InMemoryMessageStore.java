@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
-import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -21,6 +20,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -278,7 +278,12 @@ public final class InMemoryMessageStore implements MessageStore, LightQueues, Re
     }
 
     @Override
-    public synchronized Interest resume(QueueName queue, StartPoint from, Map<String, KnownEntry> known, QueueListener listener, Executor executor) {
+    public synchronized Interest resume(
+            QueueName queue,
+            StartPoint from,
+            Map<String, KnownEntry> known,
+            QueueListener listener,
+            Executor executor) {
         Interest interest = watch(queue, from, listener, executor);
         brokers.forEach(broker -> broker.find(queue).ifPresent(this::notifyListeners));
         return interest;

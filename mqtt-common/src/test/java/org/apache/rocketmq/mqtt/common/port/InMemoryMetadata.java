@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
-import org.apache.rocketmq.mqtt.common.model.Will;
-import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
-import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
-import java.util.function.BooleanSupplier;
-import java.util.Collection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
@@ -30,11 +27,14 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.Will;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +78,8 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
     }
 
     @Override
-    public synchronized CompletionStage<Answer> claim(ClaimRequest request, Person holder, long approvedEpoch, BooleanSupplier isWanted) {
+    public synchronized CompletionStage<Answer> claim(
+            ClaimRequest request, Person holder, long approvedEpoch, BooleanSupplier isWanted) {
         boolean waits = isParked(request.client());
         return afterMove(request.client()).thenApply(over -> {
             if (waits && !isWanted.getAsBoolean()) {
@@ -87,7 +88,9 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
             InMemorySession before = sessions.get(request.client());
             boolean isApproved = before == null || approvedEpoch == ANY_EPOCH || approvedEpoch == before.claim.epoch();
             Occupied occupied = isApproved ? null : before.keptFrom(holder);
-            return occupied != null ? occupied : new Granted(claimNow(request, holder, true), dueEpochs(request.client()));
+            return occupied != null
+                    ? occupied
+                    : new Granted(claimNow(request, holder, true), dueEpochs(request.client()));
         });
     }
 
@@ -572,7 +575,8 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
     }
 
     @Override
-    public synchronized CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
+    public synchronized CompletionStage<Page> find(
+            TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
         List<Message> found = new ArrayList<>();
         int bytes = 0;
         for (Message message : (after == null ? retained : retained.tailMap(after.value(), false)).values()) {

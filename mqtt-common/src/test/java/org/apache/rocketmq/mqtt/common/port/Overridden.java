@@ -18,15 +18,16 @@ public final class Overridden {
         if (Stream.of(port.getMethods()).noneMatch(method -> method.getName().equals(name))) {
             throw new IllegalArgumentException(name + " (expected: a method of " + port.getName() + ")");
         }
-        return port.cast(Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, (self, method, values) -> {
-            if (method.isDefault()) {
-                return InvocationHandler.invokeDefault(self, method, values);
-            }
-            try {
-                return method.getName().equals(name) ? answer.apply(values) : method.invoke(usual, values);
-            } catch (InvocationTargetException e) {
-                throw e.getTargetException();
-            }
-        }));
+        return port.cast(Proxy.newProxyInstance(
+                port.getClassLoader(), new Class<?>[] {port}, (self, method, values) -> {
+                    if (method.isDefault()) {
+                        return InvocationHandler.invokeDefault(self, method, values);
+                    }
+                    try {
+                        return method.getName().equals(name) ? answer.apply(values) : method.invoke(usual, values);
+                    } catch (InvocationTargetException e) {
+                        throw e.getTargetException();
+                    }
+                }));
     }
 }

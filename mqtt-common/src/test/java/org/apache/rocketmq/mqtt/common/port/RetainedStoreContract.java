@@ -129,8 +129,8 @@ public abstract class RetainedStoreContract {
     void acceptsAWillUntilItIsPublished_MQTT_3_1_2_17() {
         Claim gone = claim(will("a", "will"));
         put("a", "will", new Origin.OfWill(gone, 0, false));
-        DueWill due = Objects.requireNonNull(
-                done(subject.sessions().claim(Claims.of(new ClientId(root), true, null))).overtaken());
+        DueWill due = Objects.requireNonNull(done(subject.sessions().claim(Claims.of(new ClientId(root), true, null)))
+                .overtaken());
         put("a", "will again", new Origin.OfWill(gone, 0, false));
         assertThat(payloads("a")).containsExactly("will again");
 
@@ -164,11 +164,13 @@ public abstract class RetainedStoreContract {
         Claim gone = claim(will("a", "offline"));
         Claim present = claim(null);
         put("a", "of another", new Origin.Published(claimOf(root + "-other")));
-        assertThat(putBy(gone, "a", "offline", new Origin.OfWill(gone, 0, false))).isPositive();
+        assertThat(putBy(gone, "a", "offline", new Origin.OfWill(gone, 0, false)))
+                .isPositive();
         assertThat(payloads("a")).containsExactly("offline");
         putBy(present, "a", "online", new Origin.Published(present));
 
-        assertThat(putBy(gone, "a", "offline", new Origin.OfWill(gone, 0, false))).isZero();
+        assertThat(putBy(gone, "a", "offline", new Origin.OfWill(gone, 0, false)))
+                .isZero();
 
         assertThat(payloads("a")).containsExactly("online");
     }
@@ -348,7 +350,8 @@ public abstract class RetainedStoreContract {
     }
 
     private Claim claimOf(String client) {
-        return done(subject.sessions().claim(Claims.of(new ClientId(client), true, null))).claim();
+        return done(subject.sessions().claim(Claims.of(new ClientId(client), true, null)))
+                .claim();
     }
 
     /** An origin that is later than all previous ones. */
@@ -357,7 +360,8 @@ public abstract class RetainedStoreContract {
     }
 
     private Claim claim(@Nullable Will will) {
-        return done(subject.sessions().claim(Claims.of(new ClientId(root), true, will))).claim();
+        return done(subject.sessions().claim(Claims.of(new ClientId(root), true, will)))
+                .claim();
     }
 
     private Will will(String topic, String payload) {

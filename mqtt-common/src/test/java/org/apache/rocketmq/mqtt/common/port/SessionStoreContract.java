@@ -212,9 +212,13 @@ public abstract class SessionStoreContract {
         Map<QueueName, StartPoint> second =
                 Map.of(QUEUE, new StartPoint(Map.of("b", 2L)), new QueueName("q2"), new StartPoint(Map.of("b", 3L)));
 
-        assertThat(done(sessions.claim(Claims.of(client, false, null, first))).state().positions())
+        assertThat(done(sessions.claim(Claims.of(client, false, null, first)))
+                        .state()
+                        .positions())
                 .isEqualTo(first);
-        assertThat(done(sessions.claim(Claims.of(client, false, null, second))).state().positions())
+        assertThat(done(sessions.claim(Claims.of(client, false, null, second)))
+                        .state()
+                        .positions())
                 .containsEntry(QUEUE, first.get(QUEUE))
                 .hasSize(2);
         assertThat(claim(false).state().positions()).hasSize(2);

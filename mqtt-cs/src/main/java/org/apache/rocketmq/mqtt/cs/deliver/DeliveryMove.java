@@ -117,8 +117,7 @@ public record DeliveryMove(SessionDelivery delivery) {
     public DeliveryMemory memory() {
         DeliveryMemory.AbsenceEnd absence = DeliveryMemory.AbsenceEnd.NONE;
         Map<String, DeliveryMemory.RetainedLists> lists = new HashMap<>();
-        boolean hasShortNames =
-                delivery.subscriptions.size() > Slices.SIZE;
+        boolean hasShortNames = delivery.subscriptions.size() > Slices.SIZE;
         for (QueueSubscription each : delivery.subscriptions) {
             absence = each.absence == null ? absence : each.absence.memory(); // they share one
             List<DeliveryMemory.RestOfList> unfinished = delivery.retained().unfinished(each);

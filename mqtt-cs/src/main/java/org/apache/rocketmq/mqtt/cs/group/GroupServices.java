@@ -31,5 +31,4 @@ public record GroupServices(
     long nanoTime() {
         return executor.ticker().nanoTime();
     }
-
 }

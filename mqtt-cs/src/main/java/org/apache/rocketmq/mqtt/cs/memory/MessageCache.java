@@ -43,7 +43,8 @@ public final class MessageCache {
     private final Cache<Payload, Long> fingerprints =
             Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
 
-    public MessageCache(MemoryBudget budget, LightQueues queues, Replays replays, RetainedStore retained, Meters meters) {
+    public MessageCache(
+            MemoryBudget budget, LightQueues queues, Replays replays, RetainedStore retained, Meters meters) {
         this.budget = budget;
         this.queues = queues;
         this.replays = replays;

@@ -37,7 +37,8 @@ public final class UnwrittenChanges {
     public static final Comparator<Claim> BY_CLIENT_AND_EPOCH =
             Comparator.comparing((Claim claim) -> claim.client().value()).thenComparingLong(Claim::epoch);
 
-    private final ConcurrentNavigableMap<Claim, CompletableFuture<List<SessionChange>>> byClaim = new ConcurrentSkipListMap<>(BY_CLIENT_AND_EPOCH);
+    private final ConcurrentNavigableMap<Claim, CompletableFuture<List<SessionChange>>> byClaim =
+            new ConcurrentSkipListMap<>(BY_CLIENT_AND_EPOCH);
 
     /** Completes when the claims that this node has requested for a client so far are answered. */
     private final Map<ClientId, CompletableFuture<Void>> requested = new ConcurrentHashMap<>();

@@ -40,8 +40,7 @@ final class DrainedWill {
      * @param close runs later on the event loop, when the connection need not wait any longer
      * @return null if wills are not delayed
      */
-    static @Nullable DrainedWill delay(
-            NodeServices node, EventExecutor loop, Claim claim, Runnable close) {
+    static @Nullable DrainedWill delay(NodeServices node, EventExecutor loop, Claim claim, Runnable close) {
         Duration delay = node.settings().restarts().willDelay();
         if (delay.isZero()) {
             return null;

@@ -3,8 +3,8 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Observation;
 import org.apache.rocketmq.mqtt.cs.Ports;
@@ -67,7 +67,8 @@ public record NodeServices(
         ConnectionLimiter connectionLimiter =
                 new ConnectionLimiter(host, settings, ports.meters(), overload::rejectsClients, observer);
         PublishStore store = new PublishStore(
-                overload.measure(ports.store()), ports.retainedOrder(),
+                overload.measure(ports.store()),
+                ports.retainedOrder(),
                 devices,
                 ports.pauses(),
                 ports.meters(),

@@ -259,7 +259,8 @@ final class Session {
             return;
         }
         SessionState state = owned.claimed().state().after(owned.unwritten());
-        // A session that an earlier release has stored may lack the start of its direct queue. The next connection would
+        // A session that an earlier release has stored may lack the start of its direct queue. The next connection
+        // would
         // then start that queue at its own CONNECT, and miss the direct messages of the absence.
         // (SessionTest#storesTheStartOfTheDirectQueueIfTheClaimHasNot)
         if (!state.positions().containsKey(directQueue)) {

@@ -16,10 +16,6 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.Answer;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.Granted;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.Occupied;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -29,10 +25,14 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Answer;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Granted;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Occupied;
 import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
@@ -652,8 +652,7 @@ public final class SessionOwnership {
             // And if the next connection is at another gateway, that gateway may be unable to reach this one. The
             // metadata keeps the changes of a fenced claim for a while, where Takeovers.findLateEnd finds them.
             // (TakeoverTest#aReplacedConnectionLeavesItsEndInTheMetadataForAnotherNode)
-            boolean passesOn =
-                    isStored && node.registry().find(client) == null;
+            boolean passesOn = isStored && node.registry().find(client) == null;
             List<SessionChange> passed = new ArrayList<>(progress);
             // The end of the session must take the same way.
             // (TakeoverTest#aReplacedConnectionLeavesItsEndInTheMetadataForAnotherNode)
@@ -675,7 +674,8 @@ public final class SessionOwnership {
         }
         // A release ends the claim without its will [MQTT-3.1.2-10] [MQTT-3.14.4-3]. A client that was refused has no
         // will. (MetadataOutageTest#refusesAPersistentSessionThatCannotBeStoredWithoutItsWill)
-        // And isWillDiscarded shows that a DISCONNECT has discarded the will before the connection ended for another reason.
+        // And isWillDiscarded shows that a DISCONNECT has discarded the will before the connection ended for another
+        // reason.
         if (!hasWill() || !accepted || reason.discardsWill() || isWillDiscarded) {
             Supplier<CompletionStage<Void>> release = () -> release(held, last);
             endClaim(

@@ -19,13 +19,12 @@ import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.internal.port.PeerService;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
@@ -33,6 +32,7 @@ import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.port.RouteTable.RouteListener;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -236,7 +236,10 @@ public final class Takeovers implements RouteListener {
                     if (next.node().isEmpty()) {
                         return CompletableFuture.completedStage(true);
                     }
-                    return SESSION_END.ask(peers, next.node(), new SessionEnd(next.claim(), slot.claim().epoch()));
+                    return SESSION_END.ask(
+                            peers,
+                            next.node(),
+                            new SessionEnd(next.claim(), slot.claim().epoch()));
                 })
                 .exceptionally(unconfirmed -> false);
     }
@@ -252,9 +255,7 @@ public final class Takeovers implements RouteListener {
     private boolean acceptEnd(SessionEnd end) {
         Waiting next = waiting.get(end.later);
         return next != null
-                && (!next.claimed.isPresent()
-                        
-                        || end.epoch == next.claimed.fencedEpoch())
+                && (!next.claimed.isPresent() || end.epoch == next.claimed.fencedEpoch())
                 && next.withoutAnswer.complete(endOf(end.epoch));
     }
 
@@ -411,7 +412,8 @@ public final class Takeovers implements RouteListener {
 
     /** Runs the task when each gateway with a lease knows our claim. */
     private void whenClaimIsKnown(Retry retry, Runnable task) {
-        CompletionStage<Void> _ = retry.run(again -> sessions.claimsKnownToAll()).thenRun(task);
+        CompletionStage<Void> _ =
+                retry.run(again -> sessions.claimsKnownToAll()).thenRun(task);
     }
 
     private static void unlessDone(CompletionStage<?> done, EventExecutor loop, Duration delay, Runnable task) {
@@ -462,10 +464,7 @@ public final class Takeovers implements RouteListener {
         if (claimed.previousNode() != null) {
             return elsewhere.thenApply(last -> last.of(fenced));
         }
-        return unwritten
-                .before(claimed.claim())
-                
-                .thenApply(last -> last.of(fenced));
+        return unwritten.before(claimed.claim()).thenApply(last -> last.of(fenced));
     }
 
     @Override

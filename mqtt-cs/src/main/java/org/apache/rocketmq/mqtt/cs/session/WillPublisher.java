@@ -14,7 +14,6 @@ import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.internal.store.FirstWillAttempt;
 import org.apache.rocketmq.mqtt.common.internal.store.LeasedAttempt;
 import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
@@ -29,6 +28,7 @@ import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -316,11 +316,7 @@ public final class WillPublisher {
         return Tenant.of(topic).qualify(Tenant.local(topic).firstLevel());
     }
 
-    private CompletionStage<Boolean> storeIfDue(
-            DueWill will,
-            Origin origin,
-            Message message,
-            Attempt attempt) {
+    private CompletionStage<Boolean> storeIfDue(DueWill will, Origin origin, Message message, Attempt attempt) {
         // Since the last attempt, the will may have been discarded, or have passed to another node. Two nodes could
         // both find nothing and both store it. (FencedWillTest#doesNotRepeatAWillThatHasPassedToAnotherGateway)
         CompletionStage<Boolean> isDue =

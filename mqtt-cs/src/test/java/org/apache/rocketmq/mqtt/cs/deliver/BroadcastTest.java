@@ -3,12 +3,12 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,8 @@ class BroadcastTest {
     private static final int COMMAND = -1;
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final SessionScheduler scheduler = new SessionScheduler(Host.system(), channel.eventLoop(), new SingleNode("here"));
+    private final SessionScheduler scheduler =
+            new SessionScheduler(Host.system(), channel.eventLoop(), new SingleNode("here"));
     private final List<Integer> served = new ArrayList<>();
 
     @Test

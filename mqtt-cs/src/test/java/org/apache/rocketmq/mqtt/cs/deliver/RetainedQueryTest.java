@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.port.Overridden;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -12,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Overridden;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.junit.jupiter.api.AfterEach;
@@ -38,9 +38,14 @@ final class RetainedQueryTest {
                             new RetainedStore.Origin.Backend(1, false)))
                     .isCompleted();
         }
-        RetainedSender.Prefetch prefetch = session.delivery.prefetchRetained(Overridden.of(RetainedStore.class, session.fakes.metadata, "find", find -> ++reads <= pages
- ? session.fakes.metadata.find((TopicFilter) find[0], (TopicName) find[1], (int) find[2])
- : CompletableFuture.failedStage(new GatewayException(GatewayException.Category.RETRY, "away"))));
+        RetainedSender.Prefetch prefetch = session.delivery.prefetchRetained(Overridden.of(
+                RetainedStore.class,
+                session.fakes.metadata,
+                "find",
+                find -> ++reads <= pages
+                        ? session.fakes.metadata.find((TopicFilter) find[0], (TopicName) find[1], (int) find[2])
+                        : CompletableFuture.failedStage(
+                                new GatewayException(GatewayException.Category.RETRY, "away"))));
         prefetch.add(subscription, new TopicFilter("#"));
         prefetch.start(prefetch::send);
         session.run();

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
-import org.apache.rocketmq.mqtt.common.port.Nodes;
-import org.apache.rocketmq.mqtt.common.port.Overridden;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
-import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.KnownEntry;
@@ -40,6 +37,9 @@ import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.port.Overridden;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.ClockedHost;
@@ -92,7 +92,12 @@ final class ScriptedSession implements AutoCloseable {
     private ScriptedSession(Receiver receiver, BacklogLimits limits) {
         channel.freezeTime();
         Nodes nodes = Overridden.of(Nodes.class, fakes.member, "isLeaseUnchecked", none -> isLeaseUnchecked);
-        MessageCache cache = new MessageCache(new MemoryBudget(128 << 20, fakes.meters), brokers, DevicePorts.NONE.replays(), fakes.metadata, fakes.meters);
+        MessageCache cache = new MessageCache(
+                new MemoryBudget(128 << 20, fakes.meters),
+                brokers,
+                DevicePorts.NONE.replays(),
+                fakes.metadata,
+                fakes.meters);
         loop = new EventLoopDelivery(
                 host,
                 DeliverySettings.of(TestSettings.defaults().build()),
@@ -102,7 +107,8 @@ final class ScriptedSession implements AutoCloseable {
                         fakes.metadata,
                         DevicePorts.NONE.replays(),
                         (to, message, outcome) -> {},
-                        cache, nodes),
+                        cache,
+                        nodes),
                 limits,
                 fakes.tracer,
                 new DeliveryMeters(host, fakes.meters),
@@ -452,30 +458,30 @@ final class ScriptedSession implements AutoCloseable {
             return CompletableFuture.completedStage(ends);
         }
 
-    @Override
-    public boolean canDeliver() {
-        return true;
-    }
+        @Override
+        public boolean canDeliver() {
+            return true;
+        }
 
-    @Override
-    public CompletionStage<StartPoint> startPointBeforeRoute(TopicFilter filter) {
-        return startPoint(filter);
-    }
+        @Override
+        public CompletionStage<StartPoint> startPointBeforeRoute(TopicFilter filter) {
+            return startPoint(filter);
+        }
 
-    @Override
-    public CompletionStage<Void> routeAdded(TopicFilter filter) {
-        return CompletableFuture.completedStage(null);
-    }
+        @Override
+        public CompletionStage<Void> routeAdded(TopicFilter filter) {
+            return CompletableFuture.completedStage(null);
+        }
 
-    @Override
-    public StartPoint firstPoint() {
-        return StartPoint.EARLIEST;
-    }
+        @Override
+        public StartPoint firstPoint() {
+            return StartPoint.EARLIEST;
+        }
 
-    @Override
-    public boolean expectResume(QueueName queue, Map<String, KnownEntry> known) {
-        return false;
-    }
+        @Override
+        public boolean expectResume(QueueName queue, Map<String, KnownEntry> known) {
+            return false;
+        }
 
         @Override
         public StartPoint recentPoint() {
@@ -549,7 +555,12 @@ final class ScriptedSession implements AutoCloseable {
         }
 
         @Override
-        public Interest resume(QueueName queue, StartPoint from, Map<String, KnownEntry> known, QueueListener listener, Executor executor) {
+        public Interest resume(
+                QueueName queue,
+                StartPoint from,
+                Map<String, KnownEntry> known,
+                QueueListener listener,
+                Executor executor) {
             return watch(queue, from, listener, executor);
         }
 

@@ -4,22 +4,22 @@ package org.apache.rocketmq.mqtt.cs.group;
 import static org.apache.rocketmq.mqtt.cs.Bytes.subscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.port.Overridden;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Overridden;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Peers.Handler;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Ports;
@@ -51,12 +51,12 @@ final class RemoteGroupTest {
                 Overridden.of(SessionStore.class, ports.sessions(), "onLoss", listener -> null), // it keeps its lease
                 ports.wills(),
                 ports.retained(),
-ports.retainedOrder(),
+                ports.retainedOrder(),
                 ports.retries(),
                 ports.authenticator(),
                 ports.authorizer(),
                 ports.memory(),
-ports.meters(),
+                ports.meters(),
                 new Recorder(ports.peers()),
                 ports.nodes(),
                 ports.pauses(),
@@ -94,15 +94,15 @@ ports.meters(),
             return peers.isLinked(node);
         }
 
-    @Override
-    public boolean hasStopped(String node) {
-        return peers.hasStopped(node);
-    }
+        @Override
+        public boolean hasStopped(String node) {
+            return peers.hasStopped(node);
+        }
 
-    @Override
-    public List<String> withoutLease() {
-        return peers.withoutLease();
-    }
+        @Override
+        public List<String> withoutLease() {
+            return peers.withoutLease();
+        }
     }
 
     private TestClient connect(TestGateway gateway, String name) {
@@ -217,5 +217,4 @@ ports.meters(),
         gateways.run();
         assertThat(two.received()).containsExactly("PUBLISH q1 id=1 a m");
     }
-
 }

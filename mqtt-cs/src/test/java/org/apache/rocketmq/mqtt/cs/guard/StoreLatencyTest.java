@@ -3,8 +3,6 @@ package org.apache.rocketmq.mqtt.cs.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,11 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
+import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.junit.jupiter.api.Test;
 
 final class StoreLatencyTest {
@@ -35,23 +35,23 @@ final class StoreLatencyTest {
                     return answer;
                 }
 
-    @Override
-    public CompletionStage<Void> append(Message message, PublishHistory history) {
-        return append(message);
-    }
+                @Override
+                public CompletionStage<Void> append(Message message, PublishHistory history) {
+                    return append(message);
+                }
 
-    @Override
-    public void checkSize(Message message) {}
+                @Override
+                public void checkSize(Message message) {}
 
-    @Override
-    public boolean isAnnouncing(ClientId publisher) {
-        return false;
-    }
+                @Override
+                public boolean isAnnouncing(ClientId publisher) {
+                    return false;
+                }
 
-    @Override
-    public CompletionStage<Void> afterHold() {
-        return CompletableFuture.completedStage(null);
-    }
+                @Override
+                public CompletionStage<Void> afterHold() {
+                    return CompletableFuture.completedStage(null);
+                }
 
                 @Override
                 public CompletionStage<Void> appendOnce(

@@ -14,7 +14,6 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.unsubscribe;
 import static org.apache.rocketmq.mqtt.cs.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import java.time.Duration;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -869,7 +869,10 @@ final class PacketOrderTest {
         device.send(subscribe(1, "a", 1), disconnect());
 
         assertThat(device.isOpen()).isTrue();
-        Claimed next = fakes.metadata.claim(new ClientId("device"), false, null).toCompletableFuture().join();
+        Claimed next = fakes.metadata
+                .claim(new ClientId("device"), false, null)
+                .toCompletableFuture()
+                .join();
         assertThat(next.overtaken()).isNull();
         assertThat(fakes.metadata.release(next.claim(), List.of())).isCompleted();
         open(fakes.routeAdds);

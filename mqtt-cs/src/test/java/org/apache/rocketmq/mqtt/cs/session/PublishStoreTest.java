@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +13,7 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -43,7 +43,8 @@ final class PublishStoreTest {
     private final FakePorts fakes = new FakePorts();
     private final Map<String, Claim> claims = new HashMap<>();
     private final PublishStore publishes = new PublishStore(
-            fakes.ports().store(), fakes.ports().retainedOrder(),
+            fakes.ports().store(),
+            fakes.ports().retainedOrder(),
             DevicePorts.NONE,
             fakes.stalls,
             fakes.meters,
@@ -337,7 +338,8 @@ final class PublishStoreTest {
                 .isEqualTo(1);
 
         PublishStore without = new PublishStore(
-                fakes.ports().store(), fakes.ports().retainedOrder(),
+                fakes.ports().store(),
+                fakes.ports().retainedOrder(),
                 DevicePorts.NONE,
                 fakes.stalls,
                 fakes.meters,

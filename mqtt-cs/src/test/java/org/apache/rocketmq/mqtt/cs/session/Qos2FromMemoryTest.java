@@ -113,5 +113,4 @@ final class Qos2FromMemoryTest {
     private InMemoryQueue queue() {
         return fakes.store.queue(fakes.store.queueOf(new TopicFilter("a")));
     }
-
 }

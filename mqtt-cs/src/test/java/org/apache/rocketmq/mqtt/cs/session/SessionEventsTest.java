@@ -8,7 +8,6 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.subscribe;
 import static org.apache.rocketmq.mqtt.cs.Bytes.unsubscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
@@ -134,7 +134,10 @@ final class SessionEventsTest {
         assertThat(changes())
                 .containsExactly(
                         connected,
-                        new Subscribed(List.of(new Granted(new TopicFilter("a/+"), Qos.AT_LEAST_ONCE, SubscriptionOptions.NONE)), "somebody"),
+                        new Subscribed(
+                                List.of(new Granted(
+                                        new TopicFilter("a/+"), Qos.AT_LEAST_ONCE, SubscriptionOptions.NONE)),
+                                "somebody"),
                         new Unsubscribed(List.of(new TopicFilter("a/+")), "somebody"),
                         new Disconnected(connected.connection(), "disconnect", "", null));
         assertThat(events).allMatch(event -> event.client().equals(C));
@@ -163,7 +166,9 @@ final class SessionEventsTest {
         assertThat(kinds()).containsExactly("Connected", "Subscribed", "Unsubscribed", "Subscribed");
         assertThat(changes())
                 .last()
-                .isEqualTo(new Subscribed(List.of(new Granted(new TopicFilter("a/+"), Qos.AT_MOST_ONCE, SubscriptionOptions.NONE)), "somebody"));
+                .isEqualTo(new Subscribed(
+                        List.of(new Granted(new TopicFilter("a/+"), Qos.AT_MOST_ONCE, SubscriptionOptions.NONE)),
+                        "somebody"));
     }
 
     @Test

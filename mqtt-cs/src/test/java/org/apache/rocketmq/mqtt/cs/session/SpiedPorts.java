@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,11 +8,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.apache.rocketmq.mqtt.common.port.MessageStore;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.common.port.MessageStore;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.cs.Ports;
 
 /** Records the calls to the stores of a gateway, and lets a test answer them. Methods go by their names. One thread only. */
@@ -34,12 +34,12 @@ final class SpiedPorts {
                 spy(SessionStore.class, usual.sessions()),
                 spy(WillStore.class, usual.wills()),
                 retained,
-new RetainedOrder(retained, Host.system()),
+                new RetainedOrder(retained, Host.system()),
                 usual.retries(),
                 usual.authenticator(),
                 usual.authorizer(),
                 usual.memory(),
-usual.meters(),
+                usual.meters(),
                 usual.peers(),
                 usual.nodes(),
                 usual.pauses(),
@@ -62,11 +62,13 @@ usual.meters(),
     }
 
     private <T> T spy(Class<T> port, Object store) {
-        return port.cast(Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, (proxy, method, values) -> {
-            Object[] arguments = values == null ? new Object[0] : values;
-            calls.computeIfAbsent(method.getName(), name -> new ArrayList<>()).add(arguments);
-            Function<Object[], Object> answer = answers.get(method.getName());
-            return answer == null ? method.invoke(store, arguments) : answer.apply(arguments);
-        }));
+        return port.cast(Proxy.newProxyInstance(
+                port.getClassLoader(), new Class<?>[] {port}, (proxy, method, values) -> {
+                    Object[] arguments = values == null ? new Object[0] : values;
+                    calls.computeIfAbsent(method.getName(), name -> new ArrayList<>())
+                            .add(arguments);
+                    Function<Object[], Object> answer = answers.get(method.getName());
+                    return answer == null ? method.invoke(store, arguments) : answer.apply(arguments);
+                }));
     }
 }

@@ -97,5 +97,4 @@ final class UnrecordedMessageTest {
 
         assertThat(storedInTheEnd()).isEmpty();
     }
-
 }

@@ -3,14 +3,14 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.model.Payload;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.common.model.Will;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.junit.jupiter.api.Test;
@@ -23,6 +23,7 @@ final class WillFenceTest {
     private final FakePorts fakes = new FakePorts();
     private final EmbeddedChannel clock = new EmbeddedChannel();
     private final WillFence fence = new WillFence(fakes.ports(), new Backoff(200, 1_000));
+
     @Test
     void forgetsADisconnectWhenTheStoreKnowsIt() {
         fakes.releases.shut();
@@ -48,7 +49,11 @@ final class WillFenceTest {
     @Test
     void aDiscardedWillIsNotDueAlthoughTheStoreHasYetToLearnOfIt() {
         Will will = new Will(new TopicName("status"), Payload.ofUtf8("gone"), Qos.AT_MOST_ONCE, false);
-        Claim ended = fakes.metadata.claim(DEVICE, true, will).toCompletableFuture().join().claim();
+        Claim ended = fakes.metadata
+                .claim(DEVICE, true, will)
+                .toCompletableFuture()
+                .join()
+                .claim();
         assertThat(fakes.metadata.claim(DEVICE, true, null)).isCompleted();
         assertThat(fence.isDueAfterTakeover(ended)).isCompletedWithValue(true);
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
-import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import static org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient.IDLE_MILLIS;
 
 import java.time.Duration;
@@ -41,6 +40,7 @@ import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,7 +74,7 @@ public final class Cluster implements AutoCloseable {
     private final CreatedTopics createdTopics;
     private final OpenTopics openTopics;
     private final EffectiveNameBudget nameBudget;
- private final LightQueueBudgets budgets;
+    private final LightQueueBudgets budgets;
     private final BrokerListeners listener = new BrokerListeners();
     private volatile boolean nameServerAnswers;
 
@@ -130,11 +130,13 @@ public final class Cluster implements AutoCloseable {
         openTopics = new OpenTopics(bookmarks, routes, host::nanos);
         commitLogs = new CommitLogTracker(calls, nameServer, brokers, scheduler, store, () -> listener);
         nameBudget = new EffectiveNameBudget(maxRocksDbLightQueues, bookmarks, hooks.allCountNames(), host::nanos);
- budgets = new LightQueueBudgets(
+        budgets = new LightQueueBudgets(
                 brokers,
                 new BrokerFactsCalls(pulls),
                 new LightQueueCensus(bookmarks),
-                maxFileLightQueues, nameBudget, scheduler,
+                maxFileLightQueues,
+                nameBudget,
+                scheduler,
                 meters);
         meters.gauge("mqtt_brokers_left_out", () -> away().size());
         meters.gauge(
@@ -181,16 +183,18 @@ public final class Cluster implements AutoCloseable {
 
     /** Completes when the brokers are known. Until then, the name server is asked repeatedly. */
     public CompletionStage<Void> start(long refreshMillis) {
-        return store.load().thenCompose(loaded -> nameBudget.start(!store.hadEarlierRun())).thenCompose(decided -> {
-            brokers.restore();
-            return missing.load()
-                    .thenCompose(known -> new Retry(CONNECT_PAUSES, scheduler::after)
-                            .run(failures -> connect().thenCompose(done -> requireRegistrations())))
-                    .thenRun(() -> {
-                        refreshing = scheduler.every(refreshMillis, this::refreshInBackground);
-                        saving = scheduler.every(SAVE_MILLIS, commitLogs::save);
-                    });
-        });
+        return store.load()
+                .thenCompose(loaded -> nameBudget.start(!store.hadEarlierRun()))
+                .thenCompose(decided -> {
+                    brokers.restore();
+                    return missing.load()
+                            .thenCompose(known -> new Retry(CONNECT_PAUSES, scheduler::after)
+                                    .run(failures -> connect().thenCompose(done -> requireRegistrations())))
+                            .thenRun(() -> {
+                                refreshing = scheduler.every(refreshMillis, this::refreshInBackground);
+                                saving = scheduler.every(SAVE_MILLIS, commitLogs::save);
+                            });
+                });
     }
 
     /** Completes when {@link #start} has found a broker. It then waits up to {@link #REGISTRATION_WAIT} for others. */

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
-import java.util.function.BooleanSupplier;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.format.NamespaceOwners;
@@ -23,4 +23,5 @@ public record ClusterHooks(
         BrokerCalls.Repair repair,
         BiPredicate<String, TopicName> isRouted,
         Function<Broker, CompletionStage<Void>> confirmBoundary,
-        TrialSends trials, BooleanSupplier allCountNames) {}
+        TrialSends trials,
+        BooleanSupplier allCountNames) {}

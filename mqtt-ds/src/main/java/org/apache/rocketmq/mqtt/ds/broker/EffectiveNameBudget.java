@@ -78,11 +78,15 @@ final class EffectiveNameBudget {
 
     /** To be called regularly while the budget {@link #isHeldBack}. The next call repeats a request that fails. */
     void poll(Risk risk) {
-        CompletionStage<Void> _ = Stages.invoke(() -> isSafe(risk) ? record() : load()).whenComplete((done, fault) -> {
-            if (fault != null) {
-                LOG.debug("it is not known whether the default of {} applies: {}", NameBudget.KEY, fault.toString());
-            }
-        });
+        CompletionStage<Void> _ = Stages.invoke(() -> isSafe(risk) ? record() : load())
+                .whenComplete((done, fault) -> {
+                    if (fault != null) {
+                        LOG.debug(
+                                "it is not known whether the default of {} applies: {}",
+                                NameBudget.KEY,
+                                fault.toString());
+                    }
+                });
     }
 
     private boolean isSafe(Risk risk) {
@@ -99,7 +103,9 @@ final class EffectiveNameBudget {
     }
 
     private CompletionStage<Void> record() {
-        return bookmarks.saveIf(Map.of(), Map.of(BOOKMARK, (long) setting.names())).thenRun(() -> applies = true);
+        return bookmarks
+                .saveIf(Map.of(), Map.of(BOOKMARK, (long) setting.names()))
+                .thenRun(() -> applies = true);
     }
 
     private CompletionStage<Void> load() {

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
-import java.util.Comparator;
-import org.apache.rocketmq.mqtt.ds.broker.EffectiveNameBudget.Risk;
-import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import static org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget.UNLIMITED;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.EffectiveNameBudget.Risk;
 import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
 import org.apache.rocketmq.mqtt.ds.broker.queue.LightQueueCensus;
 import org.apache.rocketmq.mqtt.ds.broker.queue.LightQueueUse;
@@ -30,6 +29,7 @@ import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +70,8 @@ final class LightQueueBudgets {
             BrokerFactsCalls calls,
             LightQueueCensus census,
             int maxInFiles,
-            EffectiveNameBudget nameBudget, Scheduler scheduler,
+            EffectiveNameBudget nameBudget,
+            Scheduler scheduler,
             Meters meters) {
         this.brokers = brokers;
         this.calls = calls;
@@ -251,7 +252,7 @@ final class LightQueueBudgets {
             return new BrokerState.QueueUse(usedAt(broker) + census.shared(), budgetOf(broker));
         }
         int names = nameBudget.names();
- return names > 0 && broker.mayGetBoundary() ? new BrokerState.QueueUse(namesAt(broker), names) : null;
+        return names > 0 && broker.mayGetBoundary() ? new BrokerState.QueueUse(namesAt(broker), names) : null;
     }
 
     /** The text has no count, so that it is the same on all gateways. */
@@ -280,9 +281,15 @@ final class LightQueueBudgets {
     /** To be called regularly: other gateways and services create queues too. */
     void poll() {
         if (nameBudget.isHeldBack()) {
-            nameBudget.poll(brokers.all().stream().map(this::riskOfDefault).max(Comparator.naturalOrder()).orElse(Risk.HIGH));
+            nameBudget.poll(brokers.all().stream()
+                    .map(this::riskOfDefault)
+                    .max(Comparator.naturalOrder())
+                    .orElse(Risk.HIGH));
         }
-        if (nameBudget.isHeldBack() || hasNews || tightest() != null || brokers.all().stream().anyMatch(this::hasLostItsLimit)) {
+        if (nameBudget.isHeldBack()
+                || hasNews
+                || tightest() != null
+                || brokers.all().stream().anyMatch(this::hasLostItsLimit)) {
             planUpdate();
         }
     }

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +59,7 @@ public final class BucketUse implements AutoCloseable {
     }
 
     public BucketUse(
-            Bookmarks bookmarks,
-            String node,
-            RouteCopy runs,
-            @Nullable Follower follower,
-            Scheduler scheduler) {
+            Bookmarks bookmarks, String node, RouteCopy runs, @Nullable Follower follower, Scheduler scheduler) {
         this.bookmarks = bookmarks;
         this.follower = follower;
         this.readers = new BucketReaders(bookmarks, BOOKMARK, node, runs);
@@ -89,8 +85,7 @@ public final class BucketUse implements AutoCloseable {
 
     /** Whether it is certain that no gateway has written to a bucket until now. */
     public boolean isUnused() {
-        return readers.isListed()
-                && !hasBegun;
+        return readers.isListed() && !hasBegun;
     }
 
     /** Whether a gateway is known to use buckets, or to be about to. */
@@ -113,8 +108,9 @@ public final class BucketUse implements AutoCloseable {
         CompletionStage<Map<String, Long>> loading = Stages.invoke(() -> bookmarks.load(BOOKMARK));
         CompletionStage<Boolean> followed =
                 follower == null ? CompletableFuture.completedStage(false) : follower.follow(loading);
-        loading.thenCompose(loaded ->
-                        loaded.containsKey(BOOKMARK) ? onUsed(loaded) : readers.enter(loaded).<Void>thenApply(done -> null))
+        loading.thenCompose(loaded -> loaded.containsKey(BOOKMARK)
+                        ? onUsed(loaded)
+                        : readers.enter(loaded).<Void>thenApply(done -> null))
                 .thenCombine(followed, (done, isUrgent) -> isUrgent)
                 .whenComplete((isUrgent, fault) -> {
                     if (fault != null) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.check;
 
-import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,6 +12,7 @@ import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.StoreSettings;
+import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.broker.trial.ClusterInspection;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts.Server;
@@ -36,7 +36,7 @@ public final class ClusterCheck {
     private final Map<Server, BrokerFacts> facts = new LinkedHashMap<>();
     private final List<Section> sections = new ArrayList<>();
     private final Map<String, Denial> denied = new LinkedHashMap<>(); // by cluster
- private boolean lacksNameBudget;
+    private boolean lacksNameBudget;
 
     public enum Result {
         PASSED,
@@ -58,11 +58,7 @@ public final class ClusterCheck {
      * @param nameServerSetting what the user has to change for other name servers
      */
     public static Result run(
-            Host host,
-            Network network,
-            StoreSettings store,
-            String nameServerSetting,
-            PrintStream out) {
+            Host host, Network network, StoreSettings store, String nameServerSetting, PrintStream out) {
         NameServers nameServers = NameServers.ask(host, network, store.nameServers(), store.access());
         if (nameServers.servers().isEmpty()) {
             out.println(nameServers.describeProblem(nameServerSetting));
@@ -121,7 +117,11 @@ public final class ClusterCheck {
 
     private void addLightQueueRows(BrokerFacts known, List<Row> rows) {
         Optional<Long> count = lightQueueCount(known);
-        rows.add(LightQueueAdvice.row(known, count, settings.maxFileLightQueues(), settings.nameBudget().names()));
+        rows.add(LightQueueAdvice.row(
+                known,
+                count,
+                settings.maxFileLightQueues(),
+                settings.nameBudget().names()));
         count.flatMap(queues -> LightQueueAdvice.unchosenBudget(known, queues, settings.nameBudget()))
                 .filter(row -> !hasBoundary(known))
                 .ifPresent(row -> {
@@ -214,9 +214,9 @@ public final class ClusterCheck {
             BrokerSteps.settings(each, Requirement.checkAll(each), addresses).ifPresent(steps::add);
         }
         if (lacksNameBudget) {
- steps.add(LightQueueAdvice.chooseBudget(settings.nameBudget()));
- }
- slavesFirst.forEach(each -> LightQueueAdvice.toRocksDb(each).ifPresent(steps::add));
+            steps.add(LightQueueAdvice.chooseBudget(settings.nameBudget()));
+        }
+        slavesFirst.forEach(each -> LightQueueAdvice.toRocksDb(each).ifPresent(steps::add));
         List<String> others = facts.values().stream()
                 .flatMap(each -> BrokerSteps.others(Requirement.checkAll(each)).stream())
                 .collect(Collectors.toList());

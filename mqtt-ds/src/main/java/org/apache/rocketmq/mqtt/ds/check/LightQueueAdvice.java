@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.check;
 
-import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import java.util.List;
 import java.util.Optional;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
@@ -9,6 +8,7 @@ import org.apache.rocketmq.mqtt.ds.check.Report.Row;
 import org.apache.rocketmq.mqtt.ds.check.Report.Step;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 
 /** Tells how much of its budget of light queues a broker has used, and how it gets a larger one. */
 final class LightQueueAdvice {

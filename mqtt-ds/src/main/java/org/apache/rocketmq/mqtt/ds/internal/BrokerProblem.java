@@ -98,7 +98,8 @@ public record BrokerProblem(String broker, String address, Cause cause, String d
         return cause != Cause.READ_ONLY
                 && cause != Cause.INDEX_BEHIND
                 && cause != Cause.FEW_LIGHT_QUEUES
-                && cause != Cause.BOUNDARY_AHEAD && cause != Cause.NO_NAME_BUDGET
+                && cause != Cause.BOUNDARY_AHEAD
+                && cause != Cause.NO_NAME_BUDGET
                 && cause != Cause.LOG_NEARS_LIMIT;
     }
 }

@@ -20,7 +20,6 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.internal.port.Offer;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -32,6 +31,7 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.LightQueues.Interest;
 import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -58,8 +58,7 @@ import org.apache.rocketmq.mqtt.ds.read.RecentArrivals.Arrival;
 import org.jspecify.annotations.Nullable;
 
 /** The light queues with subscribers on this node, read at a broker from the first message on. Thread-safe. */
-public final class SubscribedQueues
-        implements LightQueues, BrokerListener {
+public final class SubscribedQueues implements LightQueues, BrokerListener {
 
     private static final int END_REQUESTS_PER_MINUTE = 600;
     private static final int EARLY_QUEUES = 1_024;

@@ -13,7 +13,6 @@ import org.apache.rocketmq.mqtt.common.http.Urls;
  */
 public record WebhookSettings(URI url, String secret, boolean requiresPermission, String token) {
 
-
     /** Omits the secret, the token, and the URL, which may contain one. */
     @Override
     public String toString() {

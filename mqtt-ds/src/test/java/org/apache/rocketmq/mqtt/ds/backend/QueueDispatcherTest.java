@@ -3,10 +3,6 @@ package org.apache.rocketmq.mqtt.ds.backend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore;
-import org.apache.rocketmq.mqtt.common.port.Overridden;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,17 +20,21 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.sysflag.MessageSysFlag;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore.Put;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.Overridden;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore.Put;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
@@ -1011,12 +1011,12 @@ final class QueueDispatcherTest {
         if (direct != null) {
             RetainedOrder order = new RetainedOrder(
                     Overridden.of(RetainedStore.class, new InMemoryMetadata(new InMemoryRoutes()), "put", put -> {
-Message message = (Message) put[0];
-rules.add(((Precedence) put[2]).rule());
+                        Message message = (Message) put[0];
+                        rules.add(((Precedence) put[2]).rule());
                         retainedAt.add(((Origin.Backend) put[1]).storedAtMillis());
                         return CompletableFuture.completedStage(
                                 new Put(message.topic().value().equals("t/outdated") ? 0 : retainedAt.size(), false));
-}),
+                    }),
                     broker.host());
             DirectMessageHandler other = new DirectMessageHandler(
                     handler.topics(),

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
-import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -16,7 +14,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -29,6 +26,7 @@ import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -168,7 +166,8 @@ final class ClusterTest {
                 Network.system(),
                 List.of(names.address()),
                 TestSettings.OPEN,
-                TestSettings.MAX_FILE_LIGHT_QUEUES, NameBudget.NONE,
+                TestSettings.MAX_FILE_LIGHT_QUEUES,
+                NameBudget.NONE,
                 TestClusters.NO_HOOKS,
                 metadata,
                 scheduler,
@@ -223,7 +222,8 @@ final class ClusterTest {
                 Network.system(),
                 List.of(names.address()),
                 TestSettings.OPEN,
-                TestSettings.MAX_FILE_LIGHT_QUEUES, NameBudget.NONE,
+                TestSettings.MAX_FILE_LIGHT_QUEUES,
+                NameBudget.NONE,
                 TestClusters.NO_HOOKS,
                 metadata,
                 scheduler,
@@ -287,7 +287,6 @@ final class ClusterTest {
                 RequestCode.GET_TOPIC_STATS_INFO, request -> ScriptedServer.code(ResponseCode.TOPIC_NOT_EXIST, ""));
         assertThat(done(cluster.routes().queues(TOPIC))).isPresent();
     }
-
 
     @Test
     void readsFromAMasterThatCannotStoreOrWhoseSlaveRefuses() throws Exception {

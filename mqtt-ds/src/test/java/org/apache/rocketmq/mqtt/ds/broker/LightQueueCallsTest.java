@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.apache.rocketmq.mqtt.ds.LaggingRoutes;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.DelayedTasks;
+import org.apache.rocketmq.mqtt.ds.LaggingRoutes;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
@@ -219,8 +219,8 @@ final class LightQueueCallsTest {
 
     private LightQueue lightQueue() {
         runs.run = 1;
-        BucketUse buckets = new BucketUse(
-                new InMemoryMetadata(new InMemoryRoutes()), "n", runs, null, new DelayedTasks());
+        BucketUse buckets =
+                new BucketUse(new InMemoryMetadata(new InMemoryRoutes()), "n", runs, null, new DelayedTasks());
         buckets.poll();
         return new LightQueue(calls, buckets, broker, new QueueName(QUEUE), (queue, offset, response) -> {});
     }

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
-import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogBookmarks;
-import java.util.concurrent.atomic.AtomicLong;
-import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
@@ -27,12 +25,14 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogBookmarks;
 import org.apache.rocketmq.mqtt.ds.broker.queue.IndexLag;
 import org.apache.rocketmq.mqtt.ds.broker.queue.LightQueueCensus;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.body.GetBrokerLiteInfoResponseBody;
@@ -61,7 +61,7 @@ final class LightQueueWatchTest {
 
     private final AtomicLong skippedNanos = new AtomicLong();
 
- private NameBudget nameBudget = NameBudget.NONE;
+    private NameBudget nameBudget = NameBudget.NONE;
 
     @AfterEach
     void close() {
@@ -125,7 +125,8 @@ final class LightQueueWatchTest {
     /** The names are only asked for, so they are not known at the start. */
     @ParameterizedTest
     @CsvSource({"2000, 0, 10000", "3000, 0, 0", "3000, 50000, 0", "3000, 10000, 10000", "6000, 10000, 0"})
-    void anUpgradedInstallationGetsTheDefaultOnlyFarFromABoundary(int names, long earlierBudget, int applies) throws Exception {
+    void anUpgradedInstallationGetsTheDefaultOnlyFarFromABoundary(int names, long earlierBudget, int applies)
+            throws Exception {
         Cluster cluster = upgradedTo(DEFAULT, IN_ROCKSDB);
         broker(cluster).boundaryState().setFirstBudget(earlierBudget);
         done(cluster.refresh());
@@ -149,7 +150,10 @@ final class LightQueueWatchTest {
 
     @Test
     void aBrokerThatDoesNotTellItsSettingsMayHaveRocksDb() throws Exception {
-        Cluster cluster = upgradedTo(DEFAULT, "");
+        brokerIs("V5_5_0", IN_ROCKSDB);
+        server.showsMarkerAt(100)
+                .answers(RequestCode.GET_BROKER_CONFIG, request -> ScriptedServer.code(ResponseCode.SYSTEM_BUSY, ""));
+        Cluster cluster = upgradedTo(DEFAULT);
 
         done(cluster.refresh());
 
@@ -159,6 +163,10 @@ final class LightQueueWatchTest {
     private Cluster upgradedTo(NameBudget budget, String settings) throws Exception {
         brokerIs("V5_5_0", settings);
         server.showsMarkerAt(100);
+        return upgradedTo(budget);
+    }
+
+    private Cluster upgradedTo(NameBudget budget) throws Exception {
         Cluster before = gateway();
         awaitStoredBroker();
         before.close();
@@ -367,7 +375,8 @@ final class LightQueueWatchTest {
     }
 
     private Cluster started() throws Exception {
-        Cluster cluster = TestClusters.withNameBudget(TestClusters.aheadBy(skippedNanos), server.address(), nameBudget, metadata, scheduler, meters);
+        Cluster cluster = TestClusters.withNameBudget(
+                TestClusters.aheadBy(skippedNanos), server.address(), nameBudget, metadata, scheduler, meters);
         clusters.add(cluster);
         done(cluster.start(60_000));
         await().until(() -> broker(cluster).progress() != null);

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
-import java.util.concurrent.atomic.AtomicLong;
 import java.lang.reflect.Proxy;
-import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -14,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.format.NamespaceOwners;
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
 
 /** Clusters that are used without a data server. */
@@ -31,15 +31,24 @@ public final class TestClusters {
 
     public static Cluster withTrials(
             String nameServer, TrialSends trials, Bookmarks bookmarks, Scheduler scheduler, Meters meters) {
-        return of(Host.system(), List.of(nameServer), TestSettings.OPEN, NameBudget.NONE, hooks(trials), bookmarks, scheduler, meters);
+        return of(
+                Host.system(),
+                List.of(nameServer),
+                TestSettings.OPEN,
+                NameBudget.NONE,
+                hooks(trials),
+                bookmarks,
+                scheduler,
+                meters);
     }
 
-    static Cluster withNameBudget(Host host, 
-            String nameServer, NameBudget names, Bookmarks bookmarks, Scheduler scheduler, Meters meters) {
+    static Cluster withNameBudget(
+            Host host, String nameServer, NameBudget names, Bookmarks bookmarks, Scheduler scheduler, Meters meters) {
         return of(host, List.of(nameServer), TestSettings.OPEN, names, NO_HOOKS, bookmarks, scheduler, meters);
     }
 
-    private static Cluster of(Host host, 
+    private static Cluster of(
+            Host host,
             List<String> nameServers,
             ClusterAccess access,
             NameBudget names,
@@ -47,7 +56,8 @@ public final class TestClusters {
             Bookmarks bookmarks,
             Scheduler scheduler,
             Meters meters) {
-        return new Cluster(host,
+        return new Cluster(
+                host,
                 Network.system(),
                 nameServers,
                 access,
@@ -74,6 +84,8 @@ public final class TestClusters {
                 new NamespaceOwners(Set.of(), Tenants.none()),
                 (queue, offset, pulled) -> CompletableFuture.completedStage(pulled),
                 (storedIn, topic) -> false,
-                broker -> CompletableFuture.completedStage(null), trials, () -> true);
+                broker -> CompletableFuture.completedStage(null),
+                trials,
+                () -> true);
     }
 }

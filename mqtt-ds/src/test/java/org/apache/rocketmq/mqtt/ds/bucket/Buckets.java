@@ -18,8 +18,8 @@ public final class Buckets {
 
     /** Its clock stands still, so it stays sure. */
     public static BucketUse unused() {
-        BucketUse use =
-                new BucketUse(new InMemoryMetadata(new InMemoryRoutes()), "n", new InMemoryRoutes(), null, new DelayedTasks());
+        BucketUse use = new BucketUse(
+                new InMemoryMetadata(new InMemoryRoutes()), "n", new InMemoryRoutes(), null, new DelayedTasks());
         use.poll();
         return use;
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.check;
 
-import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -10,6 +9,7 @@ import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.mqtt.ds.capability.LightQueuePull;
 import org.apache.rocketmq.mqtt.ds.capability.Requirement;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
+import org.apache.rocketmq.mqtt.ds.internal.NameBudget;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.ds.event;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import com.google.gson.JsonParser;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
@@ -13,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.Subscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -45,9 +45,13 @@ final class EventJsonTest {
     void writesSubscriptionsAndDeadLetters() {
         TopicFilter filter = new TopicFilter("a/+");
         assertWritten(
-                Events.of("c", 1, new Subscribed(List.of(new Granted(filter, Qos.AT_LEAST_ONCE, SubscriptionOptions.NONE)), "")),
+                Events.of(
+                        "c",
+                        1,
+                        new Subscribed(List.of(new Granted(filter, Qos.AT_LEAST_ONCE, SubscriptionOptions.NONE)), "")),
                 "'type':'subscribed','subscriptions':[{'filter':'a/+','qos':1}]");
-        assertWritten(Events.of("c", 1, new Unsubscribed(List.of(filter), "")), "'type':'unsubscribed','filters':['a/+']");
+        assertWritten(
+                Events.of("c", 1, new Unsubscribed(List.of(filter), "")), "'type':'unsubscribed','filters':['a/+']");
         assertWritten(
                 Events.of("c", 1, new DeadLetter(new TopicName("a/b"), Qos.AT_LEAST_ONCE, "why")),
                 "'type':'deadLetter','topic':'a/b','qos':1,'reason':'why'");
@@ -59,7 +63,10 @@ final class EventJsonTest {
         String client = acme.qualify("c");
         TopicFilter filter = acme.qualify(new TopicFilter("$share/g/a"));
         assertWritten(
-                Events.of(client, 1, new Subscribed(List.of(new Granted(filter, Qos.AT_LEAST_ONCE, SubscriptionOptions.NONE)), "")),
+                Events.of(
+                        client,
+                        1,
+                        new Subscribed(List.of(new Granted(filter, Qos.AT_LEAST_ONCE, SubscriptionOptions.NONE)), "")),
                 "'tenant':'acme','type':'subscribed','subscriptions':[{'filter':'$share/g/a','qos':1}]");
         assertWritten(
                 Events.of(client, 1, new Unsubscribed(List.of(filter), "")),

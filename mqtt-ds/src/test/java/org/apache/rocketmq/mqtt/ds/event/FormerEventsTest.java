@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.event;
 
-import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -23,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -37,7 +37,10 @@ final class FormerEventsTest {
             Events.connected("c", 1),
             Events.takenOver("c", 2),
             Events.of("c", 3, new Disconnected(Events.CONNECTION, "protocol_error", "a detail", null)),
-            Events.of("c", 4, new Subscribed(List.of(new Granted(FILTER, Qos.AT_LEAST_ONCE, SubscriptionOptions.NONE)), "user")),
+            Events.of(
+                    "c",
+                    4,
+                    new Subscribed(List.of(new Granted(FILTER, Qos.AT_LEAST_ONCE, SubscriptionOptions.NONE)), "user")),
             Events.of("c", 5, new Unsubscribed(List.of(FILTER), "user")),
             Events.of("c", 6, new DeadLetter(new TopicName("a/b"), Qos.AT_LEAST_ONCE, "why")),
             Events.of("c", 7, new Refused("192.0.2.1", "not_authorized", "a detail", 2)),

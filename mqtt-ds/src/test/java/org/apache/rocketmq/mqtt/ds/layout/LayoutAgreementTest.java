@@ -265,18 +265,18 @@ final class LayoutAgreementTest {
             return true;
         }
 
-    @Override
-    public void onRenewal(Runnable listener) {}
+        @Override
+        public void onRenewal(Runnable listener) {}
 
-    @Override
-    public boolean isLeaseUnchecked() {
-        return false;
-    }
+        @Override
+        public boolean isLeaseUnchecked() {
+            return false;
+        }
 
-    @Override
-    public boolean isEmptyRun() {
-        return false;
-    }
+        @Override
+        public boolean isEmptyRun() {
+            return false;
+        }
 
         @Override
         public void listen(Runnable changed) {}

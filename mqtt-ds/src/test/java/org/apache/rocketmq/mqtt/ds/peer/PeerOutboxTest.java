@@ -62,15 +62,15 @@ final class PeerOutboxTest {
             return isLinked;
         }
 
-    @Override
-    public boolean hasStopped(String node) {
-        return false;
-    }
+        @Override
+        public boolean hasStopped(String node) {
+            return false;
+        }
 
-    @Override
-    public List<String> withoutLease() {
-        return List.of();
-    }
+        @Override
+        public List<String> withoutLease() {
+            return List.of();
+        }
     }
 
     private PeerOutbox outbox() {

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,6 +29,7 @@ import org.apache.rocketmq.mqtt.meta.member.MemberFeatures;
 import org.apache.rocketmq.mqtt.meta.member.MemberRequest;
 import org.apache.rocketmq.mqtt.meta.member.MembershipAdmin;
 import org.apache.rocketmq.mqtt.meta.member.Replica;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,12 +76,14 @@ final class RemoteTransport implements Transport {
     }
 
     private void askForMembers() {
-        CompletionStage<List<String>> _ = ask(Replica.MEMBERS).thenApply(this::learnMembers).whenComplete((addresses, fault) -> {
-            if (fault != null) {
-                lastMembers = List.of();
-                LOG.debug("no answer about the members", fault);
-            }
-        });
+        CompletionStage<List<String>> _ = ask(Replica.MEMBERS)
+                .thenApply(this::learnMembers)
+                .whenComplete((addresses, fault) -> {
+                    if (fault != null) {
+                        lastMembers = List.of();
+                        LOG.debug("no answer about the members", fault);
+                    }
+                });
     }
 
     /** Returns the addresses in an answer to {@link Replica#MEMBERS}, each of which then has a connection. */
@@ -101,17 +103,20 @@ final class RemoteTransport implements Transport {
      * member would then be missed. So the list counts only if its member has led in one term before and after it.
      */
     private CompletionStage<List<String>> findAllMembers(@Nullable MemberLink doubted) {
-        return leaderTracker.leaderExcept(doubted).thenCompose(leader -> termOf(leader)
-                .thenCompose(before -> askAlone(leader, Replica.MEMBERS)
-                        .thenCompose(list -> termOf(leader)
-                                .thenApply(after -> after.equals(before) ? Optional.of(list) : Optional.<Answer>empty())))
-                .exceptionally(fault -> {
-                    LOG.debug("member={} does not list the members as their leader", leader, fault);
-                    return Optional.empty();
-                })
-                .thenCompose(list -> list.isPresent()
-                        ? CompletableFuture.completedStage(learnMembers(list.get()))
-                        : findAllMembers(leader)));
+        return leaderTracker
+                .leaderExcept(doubted)
+                .thenCompose(leader -> termOf(leader)
+                        .thenCompose(before -> askAlone(leader, Replica.MEMBERS)
+                                .thenCompose(list -> termOf(leader)
+                                        .thenApply(after ->
+                                                after.equals(before) ? Optional.of(list) : Optional.<Answer>empty())))
+                        .exceptionally(fault -> {
+                            LOG.debug("member={} does not list the members as their leader", leader, fault);
+                            return Optional.empty();
+                        })
+                        .thenCompose(list -> list.isPresent()
+                                ? CompletableFuture.completedStage(learnMembers(list.get()))
+                                : findAllMembers(leader)));
     }
 
     /** Fails unless the member leads. */

@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.meta.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,14 +13,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
@@ -111,7 +111,8 @@ final class LateRoutesTest {
 
     @Test
     void routesWaitForANodeWithALeaseButWritesDoNot() {
-        Claim claim = done(quick.sessions().claim(Claims.of(CLIENT, false, null))).claim();
+        Claim claim =
+                done(quick.sessions().claim(Claims.of(CLIENT, false, null))).claim();
         TopicFilter stored = new TopicFilter("stored");
         CompletionStage<Void> added = quick.routes().add(FILTER);
         CompletionStage<Void> written = quick.sessions()
@@ -184,7 +185,8 @@ final class LateRoutesTest {
 
     @Test
     void catchingUpBringsAClientThatHasJustConnectedElsewhere() {
-        assertThat(done(quick.sessions().claim(Claims.of(CLIENT, true, null))).isPresent()).isFalse();
+        assertThat(done(quick.sessions().claim(Claims.of(CLIENT, true, null))).isPresent())
+                .isFalse();
         assertThat(done(copy.catchUp())).isFalse();
         assertThat(slow.routes().hasPeer(CLIENT)).isFalse();
 

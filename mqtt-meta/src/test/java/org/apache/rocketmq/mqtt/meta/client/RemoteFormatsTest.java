@@ -68,8 +68,8 @@ final class RemoteFormatsTest {
         }
 
         private Answer features() {
-            return new Answer.BookmarkValues(Feature.namesIn(FORMATS.get(address)).stream()
-                    .collect(Collectors.toMap(name -> name, _ -> 1L)));
+            return new Answer.BookmarkValues(
+                    Feature.namesIn(FORMATS.get(address)).stream().collect(Collectors.toMap(name -> name, _ -> 1L)));
         }
 
         /** As with the Raft library, a follower knows only the leader and itself. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import org.apache.rocketmq.mqtt.common.port.Claims;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,6 +34,7 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
+import org.apache.rocketmq.mqtt.common.port.Claims;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
@@ -185,7 +185,8 @@ final class FurtherGroupsTest {
                 gateway,
                 (metadata, i) -> metadata.sessions()
                         .claim(Claims.of(device(i), false, will))
-                        .thenCompose(claimed -> metadata.routes().ofSession(claimed.claim())
+                        .thenCompose(claimed -> metadata.routes()
+                                .ofSession(claimed.claim())
                                 .add(filterOf(i))
                                 .thenCompose(added -> retain(metadata, claimed.claim(), i, "online"))
                                 .thenCompose(retained -> metadata.sessions().end(claimed.claim(), List.of()))
@@ -330,8 +331,9 @@ final class FurtherGroupsTest {
 
         CompletableFuture<Claimed> next = call(
                 gateway,
-                metadata -> CompletableFuture.completedStage(
-                        metadata.sessions().claim(Claims.of(device(0), true, null)).toCompletableFuture()));
+                metadata -> CompletableFuture.completedStage(metadata.sessions()
+                        .claim(Claims.of(device(0), true, null))
+                        .toCompletableFuture()));
         world.runFor(Duration.ofSeconds(1));
 
         assertThat(next).isNotDone();

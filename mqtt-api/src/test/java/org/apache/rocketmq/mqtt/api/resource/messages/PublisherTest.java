@@ -4,8 +4,6 @@ package org.apache.rocketmq.mqtt.api.resource.messages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
-import org.apache.rocketmq.mqtt.common.port.Overridden;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +22,7 @@ import org.apache.rocketmq.mqtt.api.subscription.Waits;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
+import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -35,6 +34,7 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMessageStore;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.Overridden;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -60,7 +60,8 @@ final class PublisherTest {
 
     private Publisher newPublisher() {
         return new Publisher(
-                PublishStore.forBackends(rocketMq, new RetainedOrder(retained, Host.system()), DevicePorts.NONE, Host.system()),
+                PublishStore.forBackends(
+                        rocketMq, new RetainedOrder(retained, Host.system()), DevicePorts.NONE, Host.system()),
                 rocketMq,
                 new TopicActivity(() -> 0),
                 new FakeTimetable(),
@@ -144,9 +145,14 @@ final class PublisherTest {
 
     @Test
     void failsIfAMessageOfQos0CannotBeRetained() {
-        RetainedStore away = Overridden.of(RetainedStore.class, retained, "put", any -> CompletableFuture.failedStage(new GatewayException(Category.RETRY, "no answer")));
+        RetainedStore away = Overridden.of(
+                RetainedStore.class,
+                retained,
+                "put",
+                any -> CompletableFuture.failedStage(new GatewayException(Category.RETRY, "no answer")));
         Publisher without = new Publisher(
-                PublishStore.forBackends(rocketMq, new RetainedOrder(away, Host.system()), DevicePorts.NONE, Host.system()),
+                PublishStore.forBackends(
+                        rocketMq, new RetainedOrder(away, Host.system()), DevicePorts.NONE, Host.system()),
                 rocketMq,
                 new TopicActivity(() -> 0),
                 new FakeTimetable(),

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.store;
 
-import org.apache.rocketmq.mqtt.common.model.KnownEntry;
-import java.util.Map;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -110,7 +110,12 @@ public record StoreQueues(Store store, Host host) implements LightQueues, Stored
     }
 
     @Override
-    public LightQueues.Interest resume(QueueName queue, StartPoint from, Map<String, KnownEntry> known, QueueListener listener, Executor executor) {
+    public LightQueues.Interest resume(
+            QueueName queue,
+            StartPoint from,
+            Map<String, KnownEntry> known,
+            QueueListener listener,
+            Executor executor) {
         return store.watch(queue, from, listener, executor);
     }
 

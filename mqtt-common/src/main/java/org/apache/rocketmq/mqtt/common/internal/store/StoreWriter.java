@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.store;
 
-import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -27,6 +26,7 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.Redelivery;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
+import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.Store;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
@@ -161,8 +161,7 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
         String id = request.payload().utf8();
         return store.find(id)
                 .thenCompose(found -> found.filter(stored -> stored.queues().contains(LACKS_ROUTES))
-                        .map(stored -> routes
-                                .require(stored.message().topic())
+                        .map(stored -> routes.require(stored.message().topic())
                                 .thenCompose(known -> complete(stored, id, permit)))
                         .orElse(CompletableFuture.completedStage(null)))
                 .exceptionally(fault -> {

@@ -3,23 +3,23 @@ package org.apache.rocketmq.mqtt.common.internal.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.jspecify.annotations.Nullable;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore.Put;
 import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder.Write;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore.Put;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class RetainedOrderTest {
@@ -27,10 +27,11 @@ final class RetainedOrderTest {
     /** Topics of different lengths are in different groups of the metadata. */
     private final RetainedOrder order = new RetainedOrder(
             new RetainedStore() {
-    @Override
-    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
-        throw new AssertionError("the order reads nothing");
-    }
+                @Override
+                public CompletionStage<Page> find(
+                        TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
+                    throw new AssertionError("the order reads nothing");
+                }
 
                 @Override
                 public CompletionStage<Put> put(Message message, Origin origin, @Nullable Precedence precedence) {

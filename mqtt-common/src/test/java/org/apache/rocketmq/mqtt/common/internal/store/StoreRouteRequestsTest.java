@@ -61,18 +61,17 @@ final class StoreRouteRequestsTest {
     private final StoreWriter cutOff = writer(copyOf(oldRoutes, false));
     private final RouteTable latest = copyOf(allRoutes, true);
     private final StoreWriter current = writer(latest);
-    private final StoreRouteRequests duty =
-            new StoreRouteRequests(store, current, latest, bookmarks, new Scheduler() {
-                @Override
-                public void after(long delayMillis, Runnable task) {
-                    tasks.add(task);
-                }
+    private final StoreRouteRequests duty = new StoreRouteRequests(store, current, latest, bookmarks, new Scheduler() {
+        @Override
+        public void after(long delayMillis, Runnable task) {
+            tasks.add(task);
+        }
 
-                @Override
-                public RepeatingTask every(long pauseMillis, Runnable task) {
-                    throw new UnsupportedOperationException();
-                }
-            });
+        @Override
+        public RepeatingTask every(long pauseMillis, Runnable task) {
+            throw new UnsupportedOperationException();
+        }
+    });
 
     @BeforeEach
     void subscribe() {

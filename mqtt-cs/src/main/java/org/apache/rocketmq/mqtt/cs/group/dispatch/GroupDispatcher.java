@@ -17,11 +17,11 @@ import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.cs.Distribution;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.Kept;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
-import org.apache.rocketmq.mqtt.cs.Distribution;
 import org.jspecify.annotations.Nullable;
 
 /**

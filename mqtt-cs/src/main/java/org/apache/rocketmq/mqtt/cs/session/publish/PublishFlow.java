@@ -454,9 +454,7 @@ public final class PublishFlow {
      */
     private boolean allowsQos2FromMemory() {
         // The lease is asked first. If it is a new lease, the loss of the old lease is visible in the next line.
-        return node.ports().nodes().isLeaseSure()
-                && !claim.hasLostLease()
-                && !permit.hasEnded();
+        return node.ports().nodes().isLeaseSure() && !claim.hasLostLease() && !permit.hasEnded();
     }
 
     private CompletionStage<Void> store(Publish publish, Message message, PublishHistory present) {

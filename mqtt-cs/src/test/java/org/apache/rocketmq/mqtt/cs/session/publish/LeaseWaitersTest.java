@@ -3,11 +3,11 @@ package org.apache.rocketmq.mqtt.cs.session.publish;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
-import org.apache.rocketmq.mqtt.common.port.Overridden;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.port.Overridden;
 import org.junit.jupiter.api.Test;
 
 final class LeaseWaitersTest {
@@ -18,7 +18,8 @@ final class LeaseWaitersTest {
     @Test
     void aRenewalWakesATaskOnce() {
         node.leaseIsSure(false);
-        assertThat(new LeaseWaiters(Host.system(), node).awaitSure(woken::incrementAndGet)).isFalse();
+        assertThat(new LeaseWaiters(Host.system(), node).awaitSure(woken::incrementAndGet))
+                .isFalse();
 
         node.leaseIsSure(true);
         node.leaseIsSure(true);
@@ -30,7 +31,8 @@ final class LeaseWaitersTest {
     void seesARenewalThatComesBeforeTheTaskIsRegistered() {
         AtomicInteger questions = new AtomicInteger();
         LeaseWaiters waiters = new LeaseWaiters(
-                Host.system(), Overridden.of(Nodes.class, node, "isLeaseSure", none -> questions.incrementAndGet() > 1));
+                Host.system(),
+                Overridden.of(Nodes.class, node, "isLeaseSure", none -> questions.incrementAndGet() > 1));
 
         assertThat(waiters.awaitSure(woken::incrementAndGet)).isTrue();
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker.trial;
 
-import org.apache.rocketmq.remoting.protocol.RequestCode;
-import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,9 +11,11 @@ import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.Connector;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
 
 /** Asks the servers of a cluster for their {@link BrokerFacts}, over its own connections. Thread-safe. */
 public final class ClusterInspection implements AutoCloseable {

@@ -3,9 +3,9 @@ package org.apache.rocketmq.mqtt.meta.client.partitions;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.common.port.WillStore;
 
 /** Passes each call to the wills of the partition that has the claim. Safe for any thread. */
 public record WillsOfPartitions(Partitions partitions) implements WillStore {
@@ -51,5 +51,4 @@ public record WillsOfPartitions(Partitions partitions) implements WillStore {
     public CompletionStage<Void> whenNotDue(Claim ended) {
         return partitions.of(ended).wills().whenNotDue(ended);
     }
-
 }

@@ -3,12 +3,12 @@ package org.apache.rocketmq.mqtt.meta.client.stores;
 
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
-import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.client.lease.Outcome;
@@ -19,8 +19,7 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 
 /** Stores retained messages in the metadata. Safe for any thread. */
-public record MetaRetainedStore(MetaOperations meta, String node, RetainedLookups lookups)
-        implements RetainedStore {
+public record MetaRetainedStore(MetaOperations meta, String node, RetainedLookups lookups) implements RetainedStore {
 
     @Override
     public CompletionStage<Put> put(Message message, Origin origin, @Nullable Precedence precedence) {
