@@ -13,7 +13,7 @@ usage: mqtt.sh check
 
   check         checks whether the RocketMQ cluster in conf/ is ready for a gateway, and prints the commands for
                 necessary changes; exit code 0 if no change is necessary, 1 otherwise; without NAMESRV_ADDR, it checks
-                a trial that runs
+                a trial that runs; in an installation of an earlier release, it also prints the steps of the upgrade
   start         starts the gateway, and returns when clients can connect; with clusterNodes, it also returns when the
                 process has to wait for other nodes or RocketMQ, and prints for what
     --embedded    also starts a RocketMQ name server and broker on 127.0.0.1, for trials; opens WebSocket on port

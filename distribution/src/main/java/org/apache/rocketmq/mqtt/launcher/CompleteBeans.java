@@ -11,8 +11,8 @@ import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
-import org.springframework.context.annotation.Bean;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Creates the beans of a gateway, and refuses a bean whose class lacks a method of the gateway's interfaces. Such a class
@@ -35,23 +35,25 @@ final class CompleteBeans extends DefaultListableBeanFactory {
         return bean;
     }
 
-    /** Says which methods a class lacks, and which beans it would replace. Empty if it lacks none. */
+    /** Says which methods a class lacks, and which beans it would replace: each has the name of its interface. Empty if it lacks none. */
     static Optional<String> faultOf(Class<?> type) {
-        String beans = Stream.of(GatewayBeans.class.getDeclaredMethods())
-                .filter(method -> method.isAnnotationPresent(Bean.class))
-                .filter(method -> method.getReturnType().isAssignableFrom(type))
-                .map(Method::getName)
+        String beans = portsOf(type)
+                .map(port -> StringUtils.uncapitalize(port.getSimpleName()))
                 .sorted()
                 .collect(Collectors.joining(", "));
-        return faultOf(type, beans.isEmpty() ? "plug-in" : "bean " + beans);
+        return faultOf(type, "bean " + beans);
+    }
+
+    private static Stream<Class<?>> portsOf(Class<?> type) {
+        return ClassUtils.getAllInterfacesForClassAsSet(type).stream()
+                .filter(port -> PluginLinks.isOurs(port.getName()));
     }
 
     private static Optional<String> faultOf(Class<?> type, String role) {
         if (Modifier.isAbstract(type.getModifiers())) {
             return Optional.empty();
         }
-        List<String> lacking = ClassUtils.getAllInterfacesForClassAsSet(type).stream()
-                .filter(port -> PluginLinks.isOurs(port.getName()))
+        List<String> lacking = portsOf(type)
                 .flatMap(port -> Stream.of(port.getMethods()))
                 .filter(method -> Modifier.isAbstract(method.getModifiers()) && !implementsMethod(type, method))
                 .map(method -> method.getDeclaringClass().getSimpleName() + "." + method.getName())

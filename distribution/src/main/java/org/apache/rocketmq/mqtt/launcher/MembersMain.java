@@ -81,7 +81,7 @@ final class MembersMain implements Callable<Integer> {
             String checksum = found.byMember().get(member);
             out.accept(member + "  "
                     + (checksum == null
-                            ? "no checksum: it does not answer, is behind, or has an earlier release"
+                            ? "no checksum: it does not answer, or is behind"
                             : "checksum=" + checksum + " checksumIndex=" + found.index()));
         }
         List<String> missing =

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
@@ -19,11 +18,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The rules for packages and classes inside a module. Those between modules are in style/import-control.xml. */
 final class StructureTest {
-
-    /** The cycles that remain, by module. An entry without its cycle fails too. */
-    private static final Map<String, List<String>> KNOWN = Map.of(
-            // Plug-ins use DataServer, EventPublisher and Gateways, so these cannot move.
-            "mqtt-ds", List.of("packages ds ds.event"));
 
     static List<String> modules() {
         return List.of(
@@ -41,7 +35,7 @@ final class StructureTest {
     @ParameterizedTest
     @MethodSource("modules")
     void hasNoPackageCycleAndNoCycleOfMoreThanFiveClasses(String module) throws Exception {
-        assertThat(graphOf(module).cycles()).containsExactlyInAnyOrderElementsOf(KNOWN.getOrDefault(module, List.of()));
+        assertThat(graphOf(module).cycles()).isEmpty();
     }
 
     /** The state must apply the entries of every format. All other code only asks whether the upgrade is finished. */

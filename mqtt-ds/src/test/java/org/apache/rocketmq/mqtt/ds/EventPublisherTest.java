@@ -34,6 +34,7 @@ import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.event.Events;
 import org.apache.rocketmq.mqtt.ds.event.FigureSource;
+import org.apache.rocketmq.mqtt.ds.internal.Gateways;
 import org.apache.rocketmq.mqtt.ds.webhook.Receiver;
 import org.apache.rocketmq.mqtt.ds.webhook.WebhookSettings;
 import org.apache.rocketmq.mqtt.embedded.SdkClients;

@@ -18,8 +18,8 @@ import org.apache.rocketmq.mqtt.launcher.process.NodeSearch;
 
 /**
  * The command {@code mqtt.sh check}, which checks whether the configured RocketMQ cluster is ready for a gateway, and
- * prints the necessary changes. For an installation of an earlier release, it also prints the steps of the upgrade. It changes nothing. Exit codes: 0 ready, 1 changes are
- * necessary, 2 wrong configuration, 4 no name server reachable.
+ * prints the necessary changes. For an installation of an earlier release, it also prints the steps of the upgrade. It
+ * changes nothing. Exit codes: 0 ready, 1 changes are necessary, 2 wrong configuration, 4 no name server reachable.
  */
 public final class CheckMain {
 

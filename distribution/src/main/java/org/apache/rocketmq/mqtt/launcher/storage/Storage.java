@@ -21,10 +21,10 @@ import org.apache.rocketmq.mqtt.common.port.RetryStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
-import org.apache.rocketmq.mqtt.ds.Gateways;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.event.FigureSource;
 import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
+import org.apache.rocketmq.mqtt.ds.internal.Gateways;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 
 /** What the parts of a gateway take from the place of its messages: RocketMQ, or the class in {@code storeClass}. */

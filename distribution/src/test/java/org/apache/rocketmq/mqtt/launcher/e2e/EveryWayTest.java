@@ -72,7 +72,7 @@ final class EveryWayTest extends AccessFixture {
         "PublishFlow.storeOnce",
         "PublishStore.append",
         "PublishStore.retain",
-        "RetainedOrder.of",
+        "RetainedOrder.put",
         "PublishStore.retainByTime",
         "PublishStore.retainUnlessStored",
         "OwnRetainedMessages.put",

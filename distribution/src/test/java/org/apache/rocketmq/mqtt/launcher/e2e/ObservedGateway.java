@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Claims;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.WholeGateway;
@@ -86,7 +87,7 @@ final class ObservedGateway implements BeanPostProcessor, WholeGateway {
             arguments[3] = (BooleanSupplier) () -> permit.getAsBoolean() && stored.add((Message) arguments[0]);
         }
         Object result = ReflectionUtils.invokeMethod(method, bean, arguments);
-        if (result instanceof SessionStore.Pack) {
+        if (result instanceof SessionStore.Pack || result instanceof RouteTable) {
             return observe(result);
         }
         if (!(result instanceof CompletionStage<?> stage)) {

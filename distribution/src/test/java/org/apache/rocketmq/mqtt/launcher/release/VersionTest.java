@@ -25,7 +25,7 @@ final class VersionTest {
                 "container/compose.yaml; rocketmq-mqtt:(\\S+)"
             })
     void fileHasTheVersionOfTheProject(String file, String pattern) throws IOException {
-        String version = matches("pom.xml", "<version>([0-9.]+)").get(0);
+        String version = matches("pom.xml", "<version>([^<]+)").get(0);
 
         assertThat(matches(file, pattern)).containsOnly(version);
     }

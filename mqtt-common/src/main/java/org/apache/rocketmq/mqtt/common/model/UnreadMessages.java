@@ -83,12 +83,7 @@ public final class UnreadMessages {
     }
 
     /** @param entry of {@link #early} */
-    private record Shown(StoredMessage entry, Part part) {
-
-        /** Where the broker has stored the entry of the queue. */
-        long start() {
-            return entry.commitLogOffset() - Math.max(0, part.number());
-        }
+    private record Shown(StoredMessage entry) {
 
         boolean isReleased() {
             return !entry.firstMessage().isDeliverable();
@@ -144,7 +139,7 @@ public final class UnreadMessages {
                         List.of(StoredMessage.part(
                                 content.message(), content.part().number(), position, now)));
         early = early.append(List.of(next), MOST, Long.MAX_VALUE);
-        shown.addLast(new Shown(next, content.part()));
+        shown.addLast(new Shown(next));
         dropReadEntries();
     }
 
@@ -163,7 +158,7 @@ public final class UnreadMessages {
             StoredMessage entry = each.entry;
             if (entry.commitLogOffset() <= position && !each.isReleased()) {
                 entry = StoredMessage.undeliverable(entry.offset(), entry.commitLogOffset(), entry.storedAtMillis());
-                each = new Shown(entry, each.part);
+                each = new Shown(entry);
                 releasedWeight += entry.weight();
             }
             shown.addLast(each);
@@ -232,43 +227,6 @@ public final class UnreadMessages {
             }
         }
         return contents;
-    }
-
-    /**
-     * The next entries of the queue as a reader would find them, up to the first that is not completely {@linkplain
-     * #early available}. Their time is that of the announcement. Only plug-ins use this.
-     *
-     * @param offset of the first entry in the queue
-     * @param starts where the broker has stored the entries in its commit log
-     */
-    public List<StoredMessage> entriesAt(long offset, List<Long> starts) {
-        Map<Long, List<Shown>> byStart = new HashMap<>();
-        for (Shown each : shown) {
-            List<Shown> parts = byStart.computeIfAbsent(each.start(), start -> new ArrayList<>(each.part.inQueue()));
-            if (parts.isEmpty() || parts.get(parts.size() - 1).part.number() < each.part.number()) {
-                parts.add(each);
-            }
-        }
-        List<StoredMessage> entries = new ArrayList<>(starts.size());
-        for (long start : starts) {
-            List<Shown> parts = byStart.get(start);
-            if (parts == null || parts.size() != parts.get(0).part.inQueue()) {
-                break;
-            }
-            entries.add(entryOf(parts, offset + entries.size()));
-        }
-        return entries;
-    }
-
-    private static StoredMessage entryOf(List<Shown> parts, long offset) {
-        Shown first = parts.get(0);
-        long millis = first.entry.storedAtMillis();
-        if (first.part.isWhole()) {
-            return new StoredMessage(first.entry.message(), offset, first.start(), millis);
-        }
-        List<StoredMessage> messages =
-                parts.stream().map(each -> each.entry.firstMessage()).toList();
-        return StoredMessage.ofParts(offset, first.start() + first.part.inAll() - 1, millis, messages);
     }
 
     /** Whether a message was announced that is neither read nor available. */

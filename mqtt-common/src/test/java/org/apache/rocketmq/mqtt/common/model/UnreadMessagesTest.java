@@ -38,44 +38,6 @@ final class UnreadMessagesTest {
     }
 
     @Test
-    void makesEntriesInTheOrderOfTheBroker() {
-        announce(300);
-        announcePart(100, new Part(1, 2, 5));
-        announcePart(100, new Part(3, 2, 5));
-
-        List<StoredMessage> entries = unread.entriesAt(7, List.of(100L, 300L));
-
-        assertThat(entries).extracting(StoredMessage::offset).containsExactly(7L, 8L);
-        assertThat(entries).extracting(StoredMessage::commitLogOffset).containsExactly(104L, 300L);
-        assertThat(entries.get(0).parts())
-                .extracting(StoredMessage::commitLogOffset)
-                .containsExactly(101L, 103L);
-        assertThat(entries.get(1).message().payload().utf8()).isEqualTo("m300");
-    }
-
-    @Test
-    void makesNoEntryFromOneOnThatWasNotAnnounced() {
-        announce(100);
-        announce(300);
-
-        assertThat(unread.entriesAt(0, List.of(100L, 200L, 300L))).hasSize(1);
-    }
-
-    @Test
-    void makesNoEntryOfABurstThatLacksAMessage() {
-        announcePart(100, new Part(1, 2, 5));
-        announcePart(100, new Part(1, 2, 5));
-        announce(300);
-
-        assertThat(unread.entriesAt(0, List.of(100L, 300L))).isEmpty();
-    }
-
-    private void announcePart(long start, Part part) {
-        long position = start + part.number();
-        unread.announce(position, new Content(content(position, 1).message(), 1, part), UNLIMITED);
-    }
-
-    @Test
     void messagesWithContentAreAvailableAtOnce() {
         assertThat(announce(30)).isTrue();
         assertThat(announce(20)).isTrue();

@@ -62,7 +62,7 @@ public final class Takeovers implements RouteListener {
 
     private static final long MAX_KEPT_BYTES = 32 << 20;
 
-    /** In place of an epoch: the lease of the called node has ended. Earlier releases find no claim before it. */
+    /** In place of an epoch: the lease of the called node has ended. */
     private static final long LEASE_ENDED = -1;
 
     /** For the changes of a node that has no right to the client any longer, or knows of the new claim. */

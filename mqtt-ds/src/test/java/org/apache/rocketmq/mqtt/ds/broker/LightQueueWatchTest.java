@@ -150,10 +150,13 @@ final class LightQueueWatchTest {
 
     @Test
     void aBrokerThatDoesNotTellItsSettingsMayHaveRocksDb() throws Exception {
-        brokerIs("V5_5_0", IN_ROCKSDB);
-        server.showsMarkerAt(100)
-                .answers(RequestCode.GET_BROKER_CONFIG, request -> ScriptedServer.code(ResponseCode.SYSTEM_BUSY, ""));
-        Cluster cluster = upgradedTo(DEFAULT);
+        Cluster cluster = upgradedTo(DEFAULT, IN_ROCKSDB);
+        server.answers(RequestCode.GET_BROKER_CONFIG, request -> ScriptedServer.code(ResponseCode.SYSTEM_BUSY, ""));
+        skippedNanos.addAndGet(EffectiveNameBudget.COUNTING_NANOS / 2);
+        await().until(() -> {
+            done(cluster.refresh());
+            return !broker(cluster).mayGetBoundary();
+        });
 
         done(cluster.refresh());
 
@@ -163,10 +166,6 @@ final class LightQueueWatchTest {
     private Cluster upgradedTo(NameBudget budget, String settings) throws Exception {
         brokerIs("V5_5_0", settings);
         server.showsMarkerAt(100);
-        return upgradedTo(budget);
-    }
-
-    private Cluster upgradedTo(NameBudget budget) throws Exception {
         Cluster before = gateway();
         awaitStoredBroker();
         before.close();

@@ -19,7 +19,7 @@ record Range(long start, long end, long firstPosition, long lastPosition, long u
 
     private static final int BYTES = 5 * Long.BYTES;
 
-    /** Release 9dc8cae3 writes no hour, and ignores it. */
+    /** A value that release 9dc8cae3 has stored has no hour. */
     static Range read(byte[] value) {
         ByteBuffer bytes = ByteBuffer.wrap(Arrays.copyOf(value, BYTES));
         return value.length == 0

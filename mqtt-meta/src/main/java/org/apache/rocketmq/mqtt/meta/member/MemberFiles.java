@@ -76,7 +76,7 @@ public final class MemberFiles implements AutoCloseable {
         }
     }
 
-    /** Members of earlier releases do not know the command for a restore, and cannot open this format. */
+    /** A backup of an older format gets no term, so that the release which has stored it can still restore it. */
     private void addTerm(Path directory) throws IOException {
         if (PartitionFile.formatIn(directory) >= DataFormat.WITH_FLEETS) {
             RaftLogFolder log = RaftLogFolder.of(

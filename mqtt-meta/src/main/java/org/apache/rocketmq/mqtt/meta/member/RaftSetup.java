@@ -97,7 +97,7 @@ public final class RaftSetup {
 
     /**
      * Lets a member ping all idle connections to it. Probes do not cover those for heartbeats, which a former leader
-     * needs again when it is elected, nor those of earlier releases.
+     * needs again when it is elected.
      */
     static NettyServerBuilder withKeepAlive(NettyServerBuilder grpc) {
         return grpc.keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);

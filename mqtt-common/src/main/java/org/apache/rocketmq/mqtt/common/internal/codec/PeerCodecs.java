@@ -38,10 +38,9 @@ public final class PeerCodecs {
     private static final int NO_PROPERTIES = 0;
     private static final int PROPERTIES = 1;
 
-    /** Gateways of earlier builds read this as {@link #PROPERTIES}. */
     private static final int PROPERTIES_WITH_FORMAT_0 = 2;
 
-    /** Added if the last user property is the {@link ReceiptRequest}. Earlier builds take it for an ordinary one. */
+    /** Added if the last user property is the {@link ReceiptRequest}. */
     private static final int WITH_RECEIPT = 4;
 
     /** A message without its revision and its serial. */

@@ -51,7 +51,7 @@ public record SessionField(QueueName name) {
 
     private static final String RETAINED = "$retained-";
 
-    /** Precedes each key, because earlier releases may add the names of brokers to the position. */
+    /** Precedes each key, because the position in an old stored session can also have the names of brokers. */
     private static final String KEY = "#";
 
     private static SessionField named(String name) {

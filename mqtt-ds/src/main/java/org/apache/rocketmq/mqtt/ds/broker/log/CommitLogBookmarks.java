@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link CommitLogState} of a broker as bookmarks. Release d44a9946 reads and writes only the first four. */
+/** The {@link CommitLogState} of a broker as bookmarks. Release d44a9946 has stored only the first four. */
 public record CommitLogBookmarks(String broker) {
 
     public static final String PREFIX = "broker/";
