@@ -27,6 +27,12 @@ final class FirstRequest {
      */
     static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
 
+    /**
+     * A client that publishes behind its SUBSCRIBE is not blocked until the SUBACK, which can take until the lease of a
+     * failed gateway has ended. See {@code FirstRequestTest#aSlowSubAckDelaysAClientThatDoesNotWaitForItOnlyBriefly}.
+     */
+    static final Duration WAIT_OF_ACTIVE_CLIENT = Duration.ofMillis(2500);
+
     private final ClientConnection connection;
     private final SessionDelivery delivery;
     private final Runnable onEnd;
@@ -37,6 +43,9 @@ final class FirstRequest {
     /** Null until the client sends a packet. */
     private @Nullable Future<?> timer;
 
+    /** Null until the client publishes behind its SUBSCRIBE. */
+    private @Nullable Future<?> earlierTimer;
+
     FirstRequest(ClientConnection connection, SessionDelivery delivery, int messages, Runnable onEnd) {
         this.connection = connection;
         this.delivery = delivery;
@@ -46,6 +55,9 @@ final class FirstRequest {
 
     void received(Packet packet) {
         if (awaited != null) {
+            if (awaited == PacketType.SUBACK && packet.type() == PacketType.PUBLISH && earlierTimer == null) {
+                earlierTimer = connection.schedule(this::end, WAIT_OF_ACTIVE_CLIENT);
+            }
             return;
         }
         if (packet instanceof Packet.Ack && packet.type() != PacketType.PUBREL) {
@@ -88,6 +100,7 @@ final class FirstRequest {
 
     void close() {
         Timers.cancel(timer);
+        Timers.cancel(earlierTimer);
         onEnd.run();
     }
 }

@@ -74,6 +74,19 @@ final class FirstRequestTest {
     }
 
     @Test
+    void aSlowSubAckDelaysAClientThatDoesNotWaitForItOnlyBriefly() {
+        TestClient device = returnToCommands(CONNECT, 1, 0);
+        assertThat(device.payloads()).hasSize(20);
+        fakes.routeAdds.shut();
+        device.send(Bytes.subscribe(1, "b", 1), Bytes.publish("status", "online"));
+        assertThat(device.payloads()).isEmpty();
+        gateway.pass(FirstRequest.WAIT_OF_ACTIVE_CLIENT);
+        assertThat(device.payloads())
+                .isEqualTo(IntStream.range(20, 30).mapToObj(i -> "m" + i).toList());
+        fakes.routeAdds.open();
+    }
+
+    @Test
     void anAnswerThatDoesNotComeDoesNotStopDeliveriesForGood() {
         TestClient device = returnToCommands(CONNECT, 1, 0);
         device.ignore();
