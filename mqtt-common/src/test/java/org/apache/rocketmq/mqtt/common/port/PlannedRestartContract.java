@@ -48,7 +48,6 @@ public abstract class PlannedRestartContract {
             new SessionChange.Received(7, "key"));
     private final Set<Claim> reported = ConcurrentHashMap.newKeySet();
     private SessionStore sessions;
-    private SessionStore parking;
     private RouteTable routes;
 
     public record Subject(SessionStore sessions, RouteTable routes, WillStore wills) {}
@@ -63,7 +62,6 @@ public abstract class PlannedRestartContract {
     final void takeSubject() throws Exception {
         Subject subject = subject();
         sessions = subject.sessions();
-        parking = (SessionStore) sessions;
         routes = subject.routes();
         subject.wills().listen(will -> reported.add(will.claim()));
     }
@@ -75,7 +73,7 @@ public abstract class PlannedRestartContract {
         Awaitility.await().until(() -> routes.mayHave(filter));
         assertThat(routes.hasPeer(client)).isTrue();
 
-        Claimed next = done(parking.unpark(parked, seal()));
+        Claimed next = done(sessions.unpark(parked, seal()));
 
         assertThat(next.claim().epoch()).isGreaterThan(parked.epoch());
         assertThat(next.state()).isEqualTo(SessionState.EMPTY.after(last));
@@ -91,11 +89,11 @@ public abstract class PlannedRestartContract {
     void onlyTheRightSealUnparksAndOnlyOnce() {
         Claim parked = park(0, LONG);
 
-        assertRefused(parking.unpark(parked, Payload.ofUtf8("other")));
-        assertRefused(parking.unpark(new Claim(client, parked.epoch() + 1), seal()));
-        done(parking.unpark(parked, seal()));
-        assertRefused(parking.unpark(parked, seal()));
-        assertRefused(parking.park(parked, last, seal(), LONG));
+        assertRefused(sessions.unpark(parked, Payload.ofUtf8("other")));
+        assertRefused(sessions.unpark(new Claim(client, parked.epoch() + 1), seal()));
+        done(sessions.unpark(parked, seal()));
+        assertRefused(sessions.unpark(parked, seal()));
+        assertRefused(sessions.park(parked, last, seal(), LONG));
     }
 
     @Test
@@ -103,12 +101,12 @@ public abstract class PlannedRestartContract {
         Claim parked = park(100, LONG);
         List<SessionChange> late = List.of(new SessionChange.Forgotten(7));
 
-        done(parking.park(parked, last, seal(), LONG));
+        done(sessions.park(parked, last, seal(), LONG));
         assertRefused(sessions.write(parked, late));
         done(sessions.release(parked, late));
         assertThat(done(sessions.end(parked, late))).isEmpty();
 
-        assertThat(done(parking.unpark(parked, seal())).state()).isEqualTo(SessionState.EMPTY.after(last));
+        assertThat(done(sessions.unpark(parked, seal())).state()).isEqualTo(SessionState.EMPTY.after(last));
     }
 
     @Test
@@ -116,7 +114,7 @@ public abstract class PlannedRestartContract {
         Claim parked = park(100, LONG);
 
         CompletionStage<Claimed> waiting = claim(100);
-        Claim moved = done(parking.unpark(parked, seal())).claim();
+        Claim moved = done(sessions.unpark(parked, seal())).claim();
         timePasses();
 
         assertThat(done(waiting).fencedEpoch()).isEqualTo(moved.epoch());
@@ -135,7 +133,7 @@ public abstract class PlannedRestartContract {
                 .contains(parked);
         assertThat(done(second).fencedEpoch()).isEqualTo(done(first).claim().epoch());
         assertThat(routes.mayHave(filter)).isFalse();
-        assertRefused(parking.unpark(parked, seal()));
+        assertRefused(sessions.unpark(parked, seal()));
     }
 
     @Test
@@ -145,7 +143,7 @@ public abstract class PlannedRestartContract {
         timePasses();
 
         Awaitility.await().until(() -> reported.contains(parked) && !routes.hasPeer(client) && !routes.mayHave(filter));
-        assertRefused(parking.unpark(parked, seal()));
+        assertRefused(sessions.unpark(parked, seal()));
     }
 
     @ParameterizedTest
@@ -175,13 +173,13 @@ public abstract class PlannedRestartContract {
 
     private Claim drain(Duration delay) {
         Claim claim = done(claim(0)).claim();
-        done(((SessionStore) sessions).delayWill(claim, delay));
+        done(sessions.delayWill(claim, delay));
         return claim;
     }
 
     private Claim park(long expirySeconds, Duration patience) {
         Claim claim = done(claim(expirySeconds)).claim();
-        done(parking.park(claim, last, seal(), patience));
+        done(sessions.park(claim, last, seal(), patience));
         return claim;
     }
 
