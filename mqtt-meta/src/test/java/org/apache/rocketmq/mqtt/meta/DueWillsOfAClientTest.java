@@ -62,7 +62,7 @@ final class DueWillsOfAClientTest {
     @Test
     void waitEndsWhenTheWillIsPublishedOrDiscarded() throws Exception {
         try (Metadata node = start()) {
-            WillStore wills = (WillStore) node.wills();
+            WillStore wills = node.wills();
             Granted first = claim(node, "car");
             Granted second = claim(node, "car");
             Granted third = claim(node, "car");
@@ -88,7 +88,7 @@ final class DueWillsOfAClientTest {
     private static Granted claim(Metadata node, String id) throws Exception {
         ClientId client = new ClientId(id);
         ClaimRequest request = new ClaimRequest(client, true, 0, WILL, Map.of());
-        return (Granted) done(((SessionStore) node.sessions())
+        return (Granted) done(node.sessions()
                 .claim(request, new Person(client, "", "127.0.0.1"), SessionStore.ANY_EPOCH, () -> true));
     }
 

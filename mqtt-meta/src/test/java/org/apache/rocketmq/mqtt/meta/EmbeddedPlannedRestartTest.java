@@ -54,14 +54,13 @@ final class EmbeddedPlannedRestartTest extends PlannedRestartContract {
             claims = all(IntStream.range(0, 1_000)
                     .mapToObj(i -> sessions.claim(Claims.of(new ClientId("c" + i), i % 2 == 0, null))
                             .thenApply(Claimed::claim)));
-            all(claims.stream()
-                    .map(claim -> ((SessionStore) sessions).park(claim, changesOf(claim), SEAL, Duration.ofHours(1))));
+            all(claims.stream().map(claim -> sessions.park(claim, changesOf(claim), SEAL, Duration.ofHours(1))));
             first.metadata.nodes().leave().toCompletableFuture().join();
         }
 
         try (Embedded second = Embedded.start(own)) {
             assertThat(claims).allMatch(claim -> second.metadata.routes().hasPeer(claim.client()));
-            SessionStore parking = (SessionStore) second.metadata.sessions();
+            SessionStore parking = second.metadata.sessions();
             assertThat(all(claims.stream().map(claim -> parking.unpark(claim, SEAL))))
                     .allMatch(next -> next.state().equals(SessionState.EMPTY.after(changesOf(next.claim()))));
             assertThat(second.metadata
@@ -79,28 +78,26 @@ final class EmbeddedPlannedRestartTest extends PlannedRestartContract {
     @Test
     void aWaitingClaimThatIsGivenUpTakesNothingOver() throws Exception {
         SessionStore sessions = embedded.get().metadata.sessions();
-        SessionStore parking = (SessionStore) sessions;
         ClientId client = new ClientId("impatient");
         Claim parked = sessions.claim(Claims.of(client, true, null))
                 .toCompletableFuture()
                 .join()
                 .claim();
-        parking.park(parked, List.of(), SEAL, Duration.ofHours(1))
+        sessions.park(parked, List.of(), SEAL, Duration.ofHours(1))
                 .toCompletableFuture()
                 .join();
 
-        CompletionStage<SessionStore.Answer> givenUp = ((SessionStore) sessions)
-                .claim(
-                        new SessionStore.ClaimRequest(client, true, 0, null, Map.of()),
-                        new Person(client, "", ""),
-                        SessionStore.ANY_EPOCH,
-                        () -> false);
+        CompletionStage<SessionStore.Answer> givenUp = sessions.claim(
+                new SessionStore.ClaimRequest(client, true, 0, null, Map.of()),
+                new Person(client, "", ""),
+                SessionStore.ANY_EPOCH,
+                () -> false);
 
         assertThat(givenUp)
                 .failsWithin(Duration.ofSeconds(30))
                 .withThrowableThat()
                 .withMessageContaining("given up");
-        assertThat(parking.unpark(parked, SEAL)).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(sessions.unpark(parked, SEAL)).succeedsWithin(Duration.ofSeconds(30));
     }
 
     private static List<SessionChange> changesOf(Claim claim) {

@@ -87,11 +87,10 @@ final class LargeSessionTest {
     void aCleanSessionMovesWithItsRoutesAndLeavesNothingBehind() throws Exception {
         try (Embedded node = start()) {
             SessionStore sessions = node.metadata.sessions();
-            SessionStore parking = (SessionStore) sessions;
             Claim claim = done(sessions.claim(Claims.of(hub, true, null))).claim();
             for (List<SessionChange> changes : List.of(subscribed, subscribed.subList(0, 300))) {
-                done(parking.park(claim, changes, SEAL, Duration.ofMinutes(1)));
-                Claimed arrived = done(parking.unpark(claim, SEAL));
+                done(sessions.park(claim, changes, SEAL, Duration.ofMinutes(1)));
+                Claimed arrived = done(sessions.unpark(claim, SEAL));
                 assertThat(arrived.state()).isEqualTo(SessionState.EMPTY.after(changes));
                 assertThat(arrived.state().subscriptions().keySet()).allMatch(node.metadata.routes()::mayHave);
                 claim = arrived.claim();

@@ -32,7 +32,7 @@ final class PackedProgressTest {
             Claim fenced = claim(store, "a");
             Claim latest = claim(store, "a");
             Claim publisher = claim(store, "b");
-            SessionStore.Pack pack = ((SessionStore) store).newPack();
+            SessionStore.Pack pack = store.newPack();
 
             CompletionStage<Set<Integer>> refused = pack.write(fenced, MOVED);
             CompletionStage<Set<Integer>> written = pack.write(latest, MOVED);

@@ -39,7 +39,12 @@ public record EffectiveSettings(
         public Entry instead(String used, String reason) {
             return used.equals(value)
                     ? this
-                    : new Entry(key, used, source, description, (value.isEmpty() ? "not set" : value) + ": " + reason);
+                    : new Entry(
+                            key,
+                            used,
+                            source,
+                            description,
+                            (value.isEmpty() ? "not set" : "in place of " + value) + ": " + reason);
         }
     }
 

@@ -33,14 +33,14 @@ final class EffectiveSettingsTest {
                         "pendingMemoryBytes", Runtime.getRuntime().maxMemory() / 4)
                 .forEach((key, used) -> {
                     assertThat(entry(settings, key).value()).isEqualTo(used.toString());
-                    assertThat(entry(settings, key).note()).startsWith("0: ");
+                    assertThat(entry(settings, key).note()).startsWith("in place of 0: ");
                 });
     }
 
     @ParameterizedTest
     @CsvSource({
-        "MQTT_WINDOW_MEMORY_BYTES, 100000, windowMemoryBytes, 33554432, '100000: the least possible'",
-        "MQTT_WEBHOOK_URL, https://example.com, clientEvents, true, 'false: webhookUrl is set'",
+        "MQTT_WINDOW_MEMORY_BYTES, 100000, windowMemoryBytes, 33554432, 'in place of 100000: the least possible'",
+        "MQTT_WEBHOOK_URL, https://example.com, clientEvents, true, 'in place of false: webhookUrl is set'",
         "MQTT_MAX_INFLIGHT, 7, maxInflight, 7,",
         "MQTT_MAX_CONN, 7, maxConn, 7,"
     })

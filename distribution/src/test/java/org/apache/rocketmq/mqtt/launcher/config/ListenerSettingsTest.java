@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.config;
 
+import static org.apache.rocketmq.mqtt.cs.TestSettings.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -40,7 +41,7 @@ final class ListenerSettingsTest {
     }
 
     private TlsSettings usualTls() {
-        return org.apache.rocketmq.mqtt.cs.TestSettings.tls(home.resolve("server.pem"), home.resolve("server.key"));
+        return tls(home.resolve("server.pem"), home.resolve("server.key"));
     }
 
     @Test

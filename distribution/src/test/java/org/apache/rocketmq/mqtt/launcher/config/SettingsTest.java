@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.config;
 
+import static org.apache.rocketmq.mqtt.cs.TestSettings.defaults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ final class SettingsTest {
 
     @Test
     void testsOfTheServerRunWithTheDefaultsOfTheKeys() {
-        var ofTests = org.apache.rocketmq.mqtt.cs.TestSettings.defaults();
+        var ofTests = defaults();
         ofTests.maxConnections = OpenFiles.ofProcess(0).connections(ofTests.maxConnections);
 
         assertThat(load(Map.of()).connect()).usingRecursiveComparison().isEqualTo(ofTests.build());

@@ -17,14 +17,14 @@ final class SettingsInEffectTest {
     void followsTheRulesTheTopicsAndThePorts() throws Exception {
         try (GatewayUnderTest gateway =
                 GatewayUnderTest.beside(RocketMqUnderTest.nameServer(), Map.of("MQTT_OPEN_TOPICS", ""))) {
-            assertThat(shown(gateway, "otherTopics")).startsWith("closed, closedIfNew: ");
-            assertThat(shown(gateway, "mqttPort")).startsWith(gateway.address().getPort() + ", 0: ");
-            assertThat(shown(gateway, "aclDefault")).isEqualTo("allow, denyIfNew: there are no rules");
+            assertThat(shown(gateway, "otherTopics")).startsWith("closed, in place of closedIfNew: ");
+            assertThat(shown(gateway, "mqttPort")).startsWith(gateway.address().getPort() + ", in place of 0: ");
+            assertThat(shown(gateway, "aclDefault")).isEqualTo("allow, in place of denyIfNew: there are no rules");
 
             gateway.api().done("PUT", "/rules/stored", "{\"text\":\"allow both topic=a\"}");
 
             await().untilAsserted(() ->
-                    assertThat(shown(gateway, "aclDefault")).isEqualTo("deny, denyIfNew: there are rules"));
+                    assertThat(shown(gateway, "aclDefault")).isEqualTo("deny, in place of denyIfNew: there are rules"));
         }
     }
 
@@ -32,7 +32,7 @@ final class SettingsInEffectTest {
     void showsThatAListOfAllTopicsClosesNone() throws Exception {
         try (GatewayUnderTest gateway =
                 GatewayUnderTest.beside(RocketMqUnderTest.nameServer(), Map.of("MQTT_OPEN_TOPICS", "*"))) {
-            assertThat(shown(gateway, "otherTopics")).isEqualTo("open, closedIfNew: openTopics is *");
+            assertThat(shown(gateway, "otherTopics")).isEqualTo("open, in place of closedIfNew: openTopics is *");
         }
     }
 

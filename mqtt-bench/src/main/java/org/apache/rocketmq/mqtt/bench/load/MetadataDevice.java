@@ -25,7 +25,6 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
-import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +110,7 @@ final class MetadataDevice {
             filters.forEach(formerRoutes::remove);
             filters.retainAll(List.of(commands));
             DueWill will = Objects.requireNonNull(claimed.overtaken());
-            CompletionStage<?> resumed = ((WillStore) next.wills())
+            CompletionStage<?> resumed = next.wills()
                     .isDueHere(fenced)
                     .thenCompose(isDue -> next.wills().published(will).thenCombine(resume(claimed), (a, b) -> b));
             return former.sessions().release(fenced, List.of()).thenCompose(released -> resumed);
@@ -151,7 +150,7 @@ final class MetadataDevice {
         ClaimRequest request = new ClaimRequest(
                 client, false, ClaimRequest.LONGEST, will, Map.of(LmqNames.ofDirectQueue(client), from));
         Person login = new Person(client, user, "10.0.0.1");
-        return ((SessionStore) gateway.sessions())
+        return gateway.sessions()
                 .claim(request, login, SessionStore.NO_EPOCH, () -> true)
                 .thenApply(answer -> {
                     Claimed claimed = ((SessionStore.Granted) answer).claimed();
@@ -165,7 +164,7 @@ final class MetadataDevice {
     }
 
     private CompletionStage<?> write(SessionChange... changes) {
-        SessionStore.Pack pack = ((SessionStore) gateway.sessions()).newPack();
+        SessionStore.Pack pack = gateway.sessions().newPack();
         CompletionStage<?> written = pack.write(held(), List.of(changes));
         pack.send();
         return written;

@@ -162,7 +162,7 @@ final class NodeLeaseTest {
     /** @return the wills that needed no search */
     private List<DueWill> publishWills() {
         List<DueWill> firstAttempts = new CopyOnWriteArrayList<>();
-        WillStore untried = (WillStore) node.wills();
+        WillStore untried = node.wills();
         node.wills().listen(will -> {
             if (untried.takeFirstAttempt(will) && !untried.takeFirstAttempt(will)) {
                 firstAttempts.add(will);

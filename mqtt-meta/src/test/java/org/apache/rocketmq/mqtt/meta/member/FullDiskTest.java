@@ -189,7 +189,7 @@ final class FullDiskTest {
     }
 
     private static CompletionStage<Claim> connect(Metadata node, String client) {
-        return ((SessionStore) node.sessions())
+        return node.sessions()
                 .claim(
                         new ClaimRequest(new ClientId(client), false, 1_000, null, Map.of()),
                         new Person(new ClientId(client), "", ""),
