@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.port.Claims;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.client.lease.MemberFormats;
@@ -55,6 +56,7 @@ final class UpgradeTest {
     private final List<Metadata> gateways = new ArrayList<>();
     private final AtomicLong sequence = new AtomicLong();
     private final AtomicLong writes = new AtomicLong();
+    private final AtomicLong unanswered = new AtomicLong();
     private MetaMember member;
     private volatile int formatOfLeader = 7;
     private volatile MemberFormats members = new MemberFormats(Map.of("a:1", 7), List.of());
@@ -78,6 +80,10 @@ final class UpgradeTest {
 
         @Override
         public CompletionStage<Answer> ask(Query query) {
+            if (unanswered.getAndDecrement() > 0) {
+                return CompletableFuture.failedStage(
+                        new GatewayException(GatewayException.Category.RETRY, "no leader"));
+            }
             return query.equals(MemberFeatures.QUERY)
                     ? CompletableFuture.completedStage(new Answer.BookmarkValues(
                             Feature.namesIn(formatOfLeader).stream().collect(Collectors.toMap(name -> name, _ -> 1L))))
@@ -111,6 +117,13 @@ final class UpgradeTest {
         }
         scheduler.close();
         member.close();
+    }
+
+    @Test
+    void waitsForMembersThatStartLater() throws Exception {
+        unanswered.set(3);
+
+        assertThat(start("new").nodes().living()).extracting(Nodes.Node::name).containsExactly("new");
     }
 
     @Test

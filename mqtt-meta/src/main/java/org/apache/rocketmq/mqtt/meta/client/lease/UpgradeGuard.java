@@ -4,9 +4,12 @@ package org.apache.rocketmq.mqtt.meta.client.lease;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.ClusterState;
 import org.apache.rocketmq.mqtt.meta.command.Query;
@@ -50,7 +53,7 @@ public record UpgradeGuard(Transport transport, String node, long leaseMillis, D
         if (uses(cluster, DataFormat.NEWEST)) {
             return DataFormat.NEWEST;
         }
-        MemberFormats members = NodeNameClaim.await(transport.formats(), patience, host);
+        MemberFormats members = answer(transport::formats);
         List<String> older = members.before(DataFormat.WITH_FORMAT_6);
         if (!older.isEmpty()) {
             throw new TooOldException("the members " + older + " are older than 2.2.0");
@@ -118,6 +121,25 @@ public record UpgradeGuard(Transport transport, String node, long leaseMillis, D
     }
 
     private Answer ask(Query query) throws InterruptedException {
-        return NodeNameClaim.await(transport.ask(query), patience, host);
+        return answer(() -> transport.ask(query));
+    }
+
+    /**
+     * A single request gives up after seconds, but after an outage, the members may start later than their gateways.
+     * See {@code UpgradeTest#waitsForMembersThatStartLater}.
+     */
+    private <T> T answer(Supplier<CompletionStage<T>> request) throws InterruptedException {
+        long deadline = host.nanos() + patience.toNanos();
+        while (true) {
+            try {
+                return NodeNameClaim.await(request.get(), patience, host);
+            } catch (GatewayException e) {
+                if (e.category() != GatewayException.Category.RETRY || host.nanos() - deadline >= 0) {
+                    throw e;
+                }
+                LOG.debug("asking the metadata again", e);
+                host.sleep(NodeNameClaim.PAUSE);
+            }
+        }
     }
 }
