@@ -77,7 +77,7 @@ final class BackupTest {
             send(request(gateway, "/users/bob", localToken())
                     .PUT(HttpRequest.BodyPublishers.ofString("{\"password\":\"p\"}")));
             send(request(gateway, "/rules/stored", localToken())
-                    .PUT(HttpRequest.BodyPublishers.ofString("{\"text\":\"deny both topic=closed\"}")));
+                    .PUT(HttpRequest.BodyPublishers.ofString("{\"text\":\"deny both topic=closed\\nallow both\"}")));
 
             assertThat(run(new BackupMain(), home)).isZero();
             assertThat(run(new RestoreMain(), home))

@@ -76,10 +76,9 @@ record StoredSite(
         if (members.hasLeader()) {
             return of(query -> survey.askLeader(members, query));
         }
-        if (choice.nodes().isPresent()
-                        && MemberFiles.hasMetadata(choice.nodes().get().directory())
-                ? mayNeedUpgrade(choice.nodes().get().directory())
-                : Files.exists(choice.nodeDirectory())) {
+        boolean isMember = choice.nodes().isPresent()
+                && MemberFiles.hasMetadata(choice.nodes().get().directory());
+        if (isMember ? mayNeedUpgrade(choice.nodes().get().directory()) : Files.exists(choice.nodeDirectory())) {
             throw new IOException("the members " + String.join(",", choice.members()) + " have no leader");
         }
         return Optional.empty();

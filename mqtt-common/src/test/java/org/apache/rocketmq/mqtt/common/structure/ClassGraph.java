@@ -24,7 +24,7 @@ import java.util.spi.ToolProvider;
 
 /**
  * Which top-level classes of a module use which, as jdeps reads it from the class files. A nested class is part of its
- * outer class. Deprecated classes are left out: they keep old names for plug-ins, and cannot move.
+ * outer class.
  */
 public final class ClassGraph {
 
@@ -73,9 +73,6 @@ public final class ClassGraph {
 
     private void examine(Class<?> type) {
         String name = outer(type.getName());
-        if (type.getEnclosingClass() == null && type.isAnnotationPresent(Deprecated.class)) {
-            uses.remove(name);
-        }
         if (type.isSealed()) {
             for (Class<?> permitted : type.getPermittedSubclasses()) {
                 String other = family(outer(permitted.getName()));

@@ -41,11 +41,10 @@ final class ClassGraphTest {
     }
 
     @Test
-    void findsPackageCyclesThroughNestedClassesButNotThroughDeprecatedOnes() throws Exception {
+    void findsPackageCyclesThroughNestedClasses() throws Exception {
         source("a", "A", "public class A { static class Nested { java.util.List<b.B> used; } }");
         source("b", "B", "public class B { Object used = new a.A(); }");
         source("c", "C", "public class C { a.A used; }");
-        source("a", "Old", "@Deprecated public class Old extends c.C {}");
 
         ClassGraph graph = compiled();
 
