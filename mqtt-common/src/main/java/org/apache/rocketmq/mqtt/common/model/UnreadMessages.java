@@ -25,7 +25,7 @@ public final class UnreadMessages {
 
     private MessageWindow early = MessageWindow.emptyAt(0);
     /** The same messages as {@link #early}. */
-    private final ArrayDeque<Shown> shown = new ArrayDeque<>(2);
+    private final ArrayDeque<StoredMessage> shown = new ArrayDeque<>(2);
 
     /** Begins with a message without content, unless it is empty. */
     private final ArrayDeque<Announced> held = new ArrayDeque<>(2);
@@ -82,14 +82,6 @@ public final class UnreadMessages {
         }
     }
 
-    /** @param entry of {@link #early} */
-    private record Shown(StoredMessage entry) {
-
-        boolean isReleased() {
-            return !entry.firstMessage().isDeliverable();
-        }
-    }
-
     /**
      * Adds a message, unless it was read already.
      *
@@ -139,29 +131,31 @@ public final class UnreadMessages {
                         List.of(StoredMessage.part(
                                 content.message(), content.part().number(), position, now)));
         early = early.append(List.of(next), MOST, Long.MAX_VALUE);
-        shown.addLast(new Shown(next));
+        shown.addLast(next);
         dropReadEntries();
     }
 
     private void dropReadEntries() {
         while (shown.size() > early.size()) {
-            Shown read = shown.removeFirst();
-            releasedWeight -= read.isReleased() ? read.entry.weight() : 0;
+            StoredMessage read = shown.removeFirst();
+            releasedWeight -= isReleased(read) ? read.weight() : 0;
         }
+    }
+
+    private static boolean isReleased(StoredMessage entry) {
+        return !entry.firstMessage().isDeliverable();
     }
 
     /** Keeps only the positions of the {@link #early} messages up to a commit log offset. */
     public void release(long position) {
         List<StoredMessage> entries = new ArrayList<>(shown.size());
         for (int left = shown.size(); left > 0; left--) {
-            Shown each = shown.removeFirst();
-            StoredMessage entry = each.entry;
-            if (entry.commitLogOffset() <= position && !each.isReleased()) {
+            StoredMessage entry = shown.removeFirst();
+            if (entry.commitLogOffset() <= position && !isReleased(entry)) {
                 entry = StoredMessage.undeliverable(entry.offset(), entry.commitLogOffset(), entry.storedAtMillis());
-                each = new Shown(entry);
                 releasedWeight += entry.weight();
             }
-            shown.addLast(each);
+            shown.addLast(entry);
             entries.add(entry);
         }
         early = MessageWindow.emptyAt(early.first()).append(entries, MOST, Long.MAX_VALUE);

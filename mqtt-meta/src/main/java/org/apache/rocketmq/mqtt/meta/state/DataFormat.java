@@ -30,11 +30,6 @@ public final class DataFormat {
 
     private DataFormat() {}
 
-    /** The features that a gateway with this format offers. */
-    public static Set<String> featuresOf(int format) {
-        return Feature.namesIn(format);
-    }
-
     /** Whether the refusal of a join says that the gateway lacks the newest format. */
     public static boolean isNewestMissingIn(String refusal) {
         return refusal.contains(Feature.FORMAT_7.name());

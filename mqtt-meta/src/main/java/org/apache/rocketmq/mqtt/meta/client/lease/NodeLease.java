@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -55,7 +56,7 @@ public final class NodeLease implements AutoCloseable {
     /** Identifies the current run. Differs from earlier runs unless the system clock was set back. */
     private volatile long incarnation;
 
-    /** The {@link DataFormat} whose features this node offers. */
+    /** This node offers the features of this {@link DataFormat}. */
     private volatile int format = DataFormat.NEWEST;
 
     /** When {@link #renew} last ran. A long time since then shows that the process was suspended. */
@@ -168,7 +169,7 @@ public final class NodeLease implements AutoCloseable {
     /** Returns false if the present run has not joined, or has ended. */
     CompletionStage<Boolean> offerNewestFormat() {
         format = DataFormat.NEWEST; // first, so that a later run joins with it
-        Command add = new Command.AddFeatures(node, incarnation, DataFormat.featuresOf(DataFormat.NEWEST));
+        Command add = new Command.AddFeatures(node, incarnation, Feature.namesIn(DataFormat.NEWEST));
         CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
         for (InPartition partition : partitions) {
             all = all.thenCombine(partition.client.send(add), (before, outcome) -> before && isDone(outcome));
@@ -267,7 +268,7 @@ public final class NodeLease implements AutoCloseable {
     /** The root comes last, so a node that it lists has joined all its partitions. */
     private CompletionStage<Outcome> sendJoin(String gone) {
         long run = incarnation;
-        Set<String> features = DataFormat.featuresOf(format);
+        Set<String> features = Feature.namesIn(format);
         Set<String> ofRoot = new HashSet<>(features);
         CompletionStage<Outcome> others = CompletableFuture.completedStage(new Outcome(Result.DONE, 0));
         for (int number = 1; number < partitions.length; number++) {
