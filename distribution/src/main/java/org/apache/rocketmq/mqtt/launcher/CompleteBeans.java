@@ -15,8 +15,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Creates the beans of a gateway, and refuses a bean whose class lacks a method of the gateway's interfaces. Such a class
- * was compiled against another release. The JVM would accept it, and fail at the first call of that method.
+ * Creates the beans of a gateway, and refuses a bean that lacks a method of the gateway's interfaces. Such a bean was
+ * compiled against another release. The JVM would accept the bean, and fail at the first call of the missing method.
  */
 @SuppressWarnings("serial")
 final class CompleteBeans extends DefaultListableBeanFactory {

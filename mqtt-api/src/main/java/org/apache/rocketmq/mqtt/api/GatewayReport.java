@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param addresses where clients connect
  * @param outage why clients cannot publish now; null if they can
  * @param problems what an operator should correct
- * @param brokerProblems those of the problems that have a known cause
- * @param metadataProblems those of the problems that concern the metadata
+ * @param brokerProblems the problems that have a known cause
+ * @param metadataProblems the problems that concern the metadata
  * @param warnings about other things
  * @param counters totals since the start, by the name of the metric
  * @param compatibleWith the value of that key, which holds an upgrade open; null for {@code none}

@@ -42,7 +42,7 @@ record StoredSite(
     }
 
     /**
-     * Changes nothing, and does not join. Empty for a new installation, and for one whose upgrade is finished.
+     * Reads the metadata without joining the cluster. Empty if the installation is new, or its upgrade is finished.
      *
      * @throws IOException if a gateway has run on this host, and its metadata cannot be read
      */

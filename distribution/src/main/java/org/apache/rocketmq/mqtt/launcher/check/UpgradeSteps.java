@@ -19,7 +19,7 @@ import org.apache.rocketmq.mqtt.meta.state.DataFormat;
  */
 record UpgradeSteps(Settings settings, StoredSite site, boolean hasOwnFiles) {
 
-    /** @param wasUnsetInImage whether the image of 2.2.0 had the former default too */
+    /** @param wasUnsetInImage whether the image of 2.2.0 left the key unset too */
     private record NewDefault(String key, String former, boolean wasUnsetInImage, boolean matters, String effect) {}
 
     List<String> steps() {

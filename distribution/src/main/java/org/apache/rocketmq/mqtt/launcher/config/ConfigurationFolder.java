@@ -13,8 +13,8 @@ import org.apache.rocketmq.mqtt.common.file.EncodingException;
 
 /**
  * Whether the configuration files come from {@code conf/} of the home or of the installation. {@code bin/common.sh}
- * chooses in the same way. The files of the two folders are never mixed: those of the installation may belong to another
- * gateway, whose name and metadata a second one must not take.
+ * chooses in the same way. The files of the two folders are never mixed: the installation's files may belong to another
+ * gateway, and this gateway would then take that gateway's name and metadata.
  */
 public final class ConfigurationFolder {
 

@@ -86,7 +86,7 @@ public final class ConfigurationReader {
         return readWithout(Set.of(), directory, home, environment);
     }
 
-    /** Like {@link #read(Path, Path, Map)}, but the skipped keys keep their defaults, whatever values they are given. */
+    /** Like {@link #read(Path, Path, Map)}, but ignores the lines and variables that set a skipped key. */
     static Configuration readWithout(Set<String> skipped, Path directory, Path home, Map<String, String> environment) {
         if (ConfigurationFolder.isUnusable(directory)) {
             throw new ConfigurationException(directory + ": cannot be read (expected: a folder that the user "

@@ -13,8 +13,8 @@ import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.storage.StorageHealth;
 
 /**
- * The settings of a running gateway. It replaces the values whose effect depends on the metadata or on free ports; the
- * configuration has replaced the others when it was read.
+ * The settings of a running gateway. Some values depend on the metadata or on free ports, and this class fills them in.
+ * All other values are final when the configuration has been read.
  *
  * @param open the listeners that are bound
  */

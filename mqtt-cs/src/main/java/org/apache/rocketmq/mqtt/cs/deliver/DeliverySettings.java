@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import java.time.Duration;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 
-/** Those of the {@link ConnectSettings} that the delivery needs, under the same names. */
+/** The {@link ConnectSettings} that the delivery needs, under the same names. */
 public record DeliverySettings(
         Duration retryAfter, int maxAttempts, Duration retryMin, Duration retryMax, Duration takeoverTimeout) {
 

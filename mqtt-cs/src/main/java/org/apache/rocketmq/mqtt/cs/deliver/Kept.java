@@ -8,7 +8,7 @@ import org.apache.rocketmq.mqtt.common.model.Delivery;
  * The messages that a member of a shared group has not answered.
  *
  * @param move see {@code GroupMove.id}; {@link #NO_MOVE} if the member stays where it is
- * @param again those of the messages that it must be given again
+ * @param again the messages that the group must give to the member again
  */
 public record Kept(long move, List<Delivery.Queued> messages, List<Delivery.Queued> again) {
     public static final long NO_MOVE = 0;

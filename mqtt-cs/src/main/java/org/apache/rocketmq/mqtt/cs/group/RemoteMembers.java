@@ -233,8 +233,10 @@ final class RemoteMembers {
         }
     }
 
-    /** Lets the other gateways search the group now, because this one has lost it or given it up. Needs no answer:
-     * their next list of members is refused. */
+    /**
+     * Lets the other gateways search the group now, because this gateway has lost it or given it up. Needs no answer:
+     * their next list of members is refused.
+     */
     void tellGone() {
         for (String node : gateways.keySet()) {
             var _ = peers.ask(node, new GroupCall.Dismiss(name, GroupCall.Dismiss.HOLDER));

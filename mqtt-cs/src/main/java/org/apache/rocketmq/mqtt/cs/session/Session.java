@@ -260,8 +260,7 @@ final class Session {
         }
         SessionState state = owned.claimed().state().after(owned.unwritten());
         // A session that an earlier release has stored may lack the start of its direct queue. The next connection
-        // would
-        // then start that queue at its own CONNECT, and miss the direct messages of the absence.
+        // would then start that queue at its own CONNECT, and miss the direct messages of the absence.
         // (SessionTest#storesTheStartOfTheDirectQueueIfTheClaimHasNot)
         if (!state.positions().containsKey(directQueue)) {
             writer.queueStarted(directQueue, now);

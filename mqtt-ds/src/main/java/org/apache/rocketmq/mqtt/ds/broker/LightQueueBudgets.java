@@ -183,7 +183,7 @@ final class LightQueueBudgets {
         if (!broker.mayGetBoundary()) {
             return Risk.NONE;
         }
-        // A site whose earlier configuration has set this number has had its warning, and keeps its budget.
+        // If the site has set this number before, it has had its warning, and keeps its budget.
         boolean isNear = broker.boundaryState().firstBudget() == wanted
                 ? namesAt(broker) >= budget.namesAtBoundary(wanted)
                 : budget.nearsBoundary(wanted, namesAt(broker));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Problems and limits of brokers.  */
+/** Values that the packages of this module share, such as the problems and limits of brokers. */
 @NullMarked
 package org.apache.rocketmq.mqtt.ds.internal;
 

@@ -35,7 +35,7 @@ public record ArrivalNotice(
     /** The sender is about to store a message for the gateway without naming its feed. */
     static final QueueName FEED_LEFT_OUT = new QueueName("~unfed");
 
-    /** Followed by a run of the receiver whose lease has ended.  */
+    /** Followed by a run of the receiver whose lease has ended. */
     private static final String RUN_ENDED = "~ended";
 
     ArrivalNotice(QueueName queue, String broker, long position, @Nullable Message message) {

@@ -39,7 +39,7 @@ record MessageEvents(String forward) {
         return json(items, true);
     }
 
-    /** @param cause the message for whose sake it is sent */
+    /** @param cause the message that the receiver has refused */
     CloudEvent emptyBatch(Item cause) {
         return event(cause, BATCH_TYPE, Map.of(), "[]".getBytes(StandardCharsets.UTF_8));
     }

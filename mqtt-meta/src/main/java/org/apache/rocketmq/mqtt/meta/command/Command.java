@@ -43,7 +43,7 @@ public sealed interface Command {
      * @param clean whether a stored session is deleted first
      * @param expirySeconds as in {@link ClaimRequest}. Null if the gateway does not know MQTT 5.0: then a
      *     clean claim stores no session, any other keeps it for the longest time, and the result has no parts of 5.0
-     * @param holder null for operators and groups, and while gateways of earlier releases run
+     * @param holder null for operators and groups, and in log entries from before holders were stored
      * @param approvedEpoch see {@link SessionStore#claim}
      */
     record ClaimSession(

@@ -82,7 +82,11 @@ public final class PartitionSurvey {
                 PartitionAdminClient.present(answers));
     }
 
-    /** Asks the leader that a result names, without joining. @throws IOException if there is no answer */
+    /**
+     * Asks the leader that a result names, without joining.
+     *
+     * @throws IOException if there is no answer
+     */
     public Answer askLeader(Result result, Query query) throws IOException {
         PartitionInfo partition = result.partitions().values().stream()
                 .filter(each -> !each.leader().isEmpty())

@@ -50,7 +50,7 @@ public record QueueDefinition(
     private static final Codec<BindingPeriod> PERIOD_FORMAT =
             Codec.record(BindingPeriod.class, Binding.FORMAT, POINT, POINT.optional());
 
-    /**  Periods travel as pseudo filters among the filters. */
+    /** Periods travel as pseudo filters among the filters. */
     public static final Codec<QueueDefinition> FORMAT = Codec.record(
                     Sent.class, QueueSettings.FORMAT, FILTER.list(), GAP_FORMAT.list())
             .as(Sent::toDefinition, Sent::new);
