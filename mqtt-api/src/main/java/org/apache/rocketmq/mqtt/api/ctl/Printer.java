@@ -22,6 +22,9 @@ record Printer(PrintStream out) {
     private static final String BOUND = "Bound";
     private static final int PAYLOAD_IN_TABLE = 60;
 
+    /** A longer cell, such as a list of ciphers, shifts only the rest of its own line. */
+    private static final int WIDEST_COLUMN = 80;
+
     /**
      * Prints a line for each item, with aligned columns. Omits columns without any value, unless there is no item.
      *
@@ -40,7 +43,7 @@ record Printer(PrintStream out) {
                 String cell = shortened(figure(item, property), property);
                 cells.add(cell);
                 isEmpty &= cell.isEmpty();
-                width = Math.max(width, cell.length());
+                width = cell.length() > WIDEST_COLUMN ? width : Math.max(width, cell.length());
             }
             if (!isEmpty || items.isEmpty() || columns.indexOf(column) == 0) {
                 cells.add(0, heading);
@@ -49,7 +52,7 @@ record Printer(PrintStream out) {
                             i,
                             lines.get(i)
                                     + cells.get(i)
-                                    + " ".repeat(width - cells.get(i).length())
+                                    + " ".repeat(Math.max(0, width - cells.get(i).length()))
                                     + GAP);
                 }
             }
