@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.launcher.StorePlugin;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.process.NodeSearch;
+import org.apache.rocketmq.mqtt.meta.state.DataFormat;
 
 /**
  * The command {@code mqtt.sh check}, which checks whether the configured RocketMQ cluster is ready for a gateway, and
@@ -79,7 +80,8 @@ public final class CheckMain {
         try {
             StoredSite.read(settings.metadata(), Host.system()).ifPresent(site -> {
                 List<String> steps = new UpgradeSteps(settings, site, hasOwnFiles).steps();
-                out.println("upgrade from format " + site.format() + ": "
+                String release = site.format() == DataFormat.WITH_FORMAT_6 ? " (release 2.2.0)" : "";
+                out.println("upgrade from format " + site.format() + release + ": "
                         + (steps.isEmpty() ? "no step of CHANGELOG.md concerns" : "these steps of CHANGELOG.md concern")
                         + " the settings and the metadata of this site");
                 steps.forEach(step -> out.println("  - " + step));
