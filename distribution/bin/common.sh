@@ -44,25 +44,11 @@ pid_file() { printf '%s\n' "$RUN/$1.pid"; }
 ready_file() { printf '%s\n' "$RUN/$1.ready"; }
 out_file() { printf '%s\n' "$LOGS/$1.out"; }
 
-# Java reads the names of files in the encoding of the locale. Service managers and cron set none, and Java would then not find a folder with a
-# name that is not ASCII.
-use_utf8() {
-    for name in '' C.UTF-8 en_US.UTF-8 "$(locale -a 2>/dev/null | grep -i 'utf-*8$' | sed -n 1p)"; do
-        case $(LC_ALL=${name:-${LC_ALL:-}} locale charmap 2>/dev/null) in
-            UTF-8 | utf8)
-                [ -z "$name" ] || export LC_ALL="$name"
-                return
-                ;;
-        esac
-    done
-    export LC_ALL=C.UTF-8 # the system has no command "locale"
-}
-use_utf8
-
 # ---- Java -----------------------------------------------------------------------------------------------------------
 
 # shellcheck source=SCRIPTDIR/java.sh
 . "$INSTALL/bin/java.sh"
+use_utf8
 
 # The JVM options of the user for a role, with those that Java itself reads from the environment.
 user_options() {

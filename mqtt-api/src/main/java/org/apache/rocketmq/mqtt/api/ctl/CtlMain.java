@@ -2,7 +2,10 @@
 package org.apache.rocketmq.mqtt.api.ctl;
 
 import java.io.Console;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,12 +18,28 @@ public final class CtlMain {
     private CtlMain() {}
 
     public static void main(String[] arguments) {
-        System.exit(run(List.of(arguments), System.getenv(), System.out, System.err));
+        System.exit(run(List.of(arguments), System.getenv(), utf8(FileDescriptor.out), utf8(FileDescriptor.err)));
+    }
+
+    /** {@link System#out} follows the locale, and a host may have none with UTF-8. */
+    private static PrintStream utf8(FileDescriptor stream) {
+        return new PrintStream(new FileOutputStream(stream), true, StandardCharsets.UTF_8);
+    }
+
+    /** Java has replaced the bytes that it could not decode, so a ban or a rule would be for another name. */
+    private static void requireUtf8(List<String> line) {
+        for (int i = 0; i < line.size(); i++) {
+            if (line.get(i).contains("\uFFFD")) { // not repeated, because it may be a password
+                throw new UsageException("argument " + (i + 1)
+                        + " cannot be read (expected: text in UTF-8, and a host with a locale such as C.UTF-8)");
+            }
+        }
     }
 
     /** Mistakes in the line are named first, so they need no gateway. Returns the exit code. */
     static int run(List<String> line, Map<String, String> environment, PrintStream out, PrintStream messages) {
         try {
+            requireUtf8(line);
             Optional<HelpRequest> help = HelpRequest.in(line);
             if (help.isPresent()) {
                 return help.get().answer(out, messages);

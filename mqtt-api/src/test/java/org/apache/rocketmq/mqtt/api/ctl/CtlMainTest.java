@@ -55,6 +55,12 @@ final class CtlMainTest {
     }
 
     @Test
+    void refusesAnArgumentThatJavaCouldNotDecode() {
+        assertThat(run("bans add client \uFFFD\uFFFD --yes")).isEqualTo(64);
+        assertThat(told()).contains("argument 4 cannot be read");
+    }
+
+    @Test
     void eachCommandHasAShortPageWithAnExampleThatIsValid() {
         assertThat(Commands.ALL).allSatisfy(command -> {
             assertThat(Help.examplesOf(command))
