@@ -80,6 +80,11 @@ final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
     }
 
     @Override
+    public @Nullable String hashInFile(String name) {
+        return hashes.get(name);
+    }
+
+    @Override
     public String hashOf(String name, String password, boolean isForScram, @Nullable String stored) {
         whileHashing.run();
         return "hash-" + password.length();

@@ -39,6 +39,14 @@ public record FileUsers(Path path, Supplier<Optional<Users>> inUse) implements A
     }
 
     @Override
+    public @Nullable String hashInFile(String name) {
+        return inUse.get()
+                .map(users -> users.find(name))
+                .map(PasswordHash::text)
+                .orElse(null);
+    }
+
+    @Override
     public String hashOf(String name, String password, boolean isForScram, @Nullable String stored) {
         Optional<PasswordHash> present = stored == null
                 ? inUse.get().map(users -> users.find(name))

@@ -111,7 +111,7 @@ final class FleetUsers {
     }
 
     private String incomplete() {
-        return out.count() + " passwords were printed. Up to " + UserUpload.MAX_USERS
+        return out.count() + " passwords were printed. Up to " + UserBatches.MAX_USERS
                 + " further users may be stored with"
                 + " passwords that nobody has (expected: the command again with --overwrite, for the names that were"
                 + " not printed)";

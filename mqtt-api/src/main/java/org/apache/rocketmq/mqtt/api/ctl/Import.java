@@ -19,10 +19,11 @@ import org.apache.rocketmq.mqtt.api.imports.Contents;
 import org.apache.rocketmq.mqtt.api.imports.ForeignFile;
 import org.apache.rocketmq.mqtt.api.imports.HashKind;
 import org.apache.rocketmq.mqtt.api.imports.ImportedUser;
+import org.apache.rocketmq.mqtt.api.imports.WildcardDenials;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command {@code import}. It reads the files twice: first to name all faults, then to send the users. Each namespace of EMQX
+ * The command {@code import}. It reads the files to name all faults, again to find {@link Namesakes}, and again to send the users. Each namespace of EMQX
  * is then imported from the same files into the tenant of its name. Used once.
  */
 final class Import {
@@ -116,9 +117,10 @@ final class Import {
 
     private long readFiles(String namespace) {
         files.clear();
+        WildcardDenials denials = new WildcardDenials();
         for (String name : arguments.values()) {
             ForeignFile file = fileOf(name, namespace);
-            Contents contents = file.read(user -> {}, this::tell);
+            Contents contents = file.read(user -> {}, user -> {}, this::tell, denials);
             contents.notes().stream().filter(notes::add).forEach(note -> tell("note: " + note));
             files.put(file, contents);
         }
@@ -159,6 +161,12 @@ final class Import {
 
     /** The rules come first, so that no new user connects without them. */
     private boolean store(ImportCalls calls, long faults, @Nullable List<String> lastRules) {
+        if (lacksDenial()) { // its users would get more rights than they had, with the other rules and without them
+            tell(
+                    "nothing was imported, because a denial is not translated (expected: --print rules, corrected and imported)");
+            return false;
+        }
+        boolean overwrites = arguments.options().containsKey("overwrite");
         long total = userCount();
         if (total > 0) { // rules for users that the gateway cannot take would lock all clients out
             var _ = calls.send("GET", "/users?limit=1", null);
@@ -167,16 +175,16 @@ final class Import {
         if (calls.api().tenant() != null) {
             result.addProperty("tenant", calls.api().tenant());
         }
-        if (lacksDenial()) {
-            tell(
-                    "no rules are imported, because they might allow too much without a deny (expected: --print rules, corrected and imported)");
-        } else {
-            result.addProperty("storedRules", new RuleUpload(calls, this::tell).store(files, lastRules));
-        }
+        result.addProperty(
+                "storedRules",
+                new RuleUpload(calls, this::tell)
+                        .store(
+                                files,
+                                lastRules,
+                                change -> refuseNamesakes(new Namesakes(change, calls, overwrites, this::tell))));
         boolean isComplete;
         try (ProgressBar progress = new ProgressBar(messages, total)) {
-            UserUpload users = new UserUpload(
-                    calls, arguments.options().containsKey("overwrite"), progress, this::tell, user -> {});
+            UserUpload users = new UserUpload(calls, overwrites, progress, this::tell, user -> {});
             isComplete = forEachUser(users::add);
             isComplete &= users.finish(result);
         }
@@ -187,6 +195,13 @@ final class Import {
             out.println(result);
         }
         return isComplete && faults == 0;
+    }
+
+    private void refuseNamesakes(Namesakes namesakes) {
+        for (ForeignFile file : files.keySet()) {
+            var _ = file.read(namesakes::add, namesakes::add, fault -> {}, new WildcardDenials());
+        }
+        namesakes.requireNone();
     }
 
     /** @return whether the files are as they were at the first reading, which has named their faults */

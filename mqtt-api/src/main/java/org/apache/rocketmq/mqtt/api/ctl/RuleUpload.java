@@ -30,9 +30,10 @@ record RuleUpload(ImportCalls calls, Consumer<String> messages) {
 
     /**
      * @param lastRules null unless the tenant is made from a namespace. They apply if the files have no last rule
+     * @param check throws if the change must not be stored
      * @return how many rules are stored now
      */
-    long store(Map<ForeignFile, Contents> files, @Nullable List<String> lastRules) {
+    long store(Map<ForeignFile, Contents> files, @Nullable List<String> lastRules, Consumer<RuleChange> check) {
         JsonObject stored = calls.send("GET", PATH, null);
         List<String> before = linesOf(stored);
         List<String> lines = new ArrayList<>(before);
@@ -51,6 +52,7 @@ record RuleUpload(ImportCalls calls, Consumer<String> messages) {
             replace(lines, NAMESPACE, end, lines.size());
         }
         if (!lines.equals(before)) {
+            check.accept(new RuleChange(before, lines));
             JsonObject change = new JsonObject();
             change.addProperty("text", lines.isEmpty() ? "" : String.join("\n", lines) + "\n");
             change.add("revision", stored.get("revision"));

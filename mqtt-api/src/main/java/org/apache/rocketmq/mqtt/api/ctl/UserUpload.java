@@ -4,35 +4,25 @@ package org.apache.rocketmq.mqtt.api.ctl;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.api.imports.ImportedUser;
-import org.jspecify.annotations.Nullable;
 
-/** Sends users in batches, and holds only the current one. Used by one thread. */
+/** Stores users, counts the results, and names the users that the gateway has not taken. Used by one thread. */
 final class UserUpload {
 
-    static final int MAX_USERS = 1_000;
-    /** The gateway hashes these, which takes tens of milliseconds for each. */
-    private static final int MAX_PASSWORDS = 20;
-
-    private final ImportCalls calls;
+    private final UserBatches batches;
     private final ProgressBar progress;
     private final Consumer<String> messages;
     private final Consumer<ImportedUser> onStored;
-    private final List<ImportedUser> batch = new ArrayList<>();
-    private final Set<String> names = new HashSet<>();
     private final Map<String, Long> counts = new LinkedHashMap<>();
     private final boolean overwrites;
-    /** From the first answer. Changes after it win over all batches. */
-    private @Nullable Long revision;
 
-    private int passwords;
+    private boolean hasNamesakes;
     private long skipped;
     private long refused;
 
@@ -44,26 +34,24 @@ final class UserUpload {
             Consumer<String> messages,
             Consumer<ImportedUser> onStored) {
         this.onStored = onStored;
-        this.calls = calls;
         this.overwrites = overwrites;
         this.progress = progress;
         this.messages = messages;
+        this.batches = new UserBatches(calls, overwrites, false, this::count);
     }
 
     void add(ImportedUser user) {
-        // the first entry of a name counts, wherever a batch ends
-        if (batch.size() == MAX_USERS || passwords == MAX_PASSWORDS || names.contains(user.name())) {
-            send();
-        }
-        batch.add(user);
-        names.add(user.name());
-        passwords += user.secret().isHash() ? 0 : 1;
+        batches.add(user);
     }
 
-    /** Sends the rest, and adds the counts to the result. Returns whether the gateway took all users. */
+    /**
+     * Sends the rest, and adds the counts to the result.
+     *
+     * @return false if a user was refused, or its name may be that of another person. A script must not go on with the rules then
+     */
     boolean finish(JsonObject result) {
-        if (!batch.isEmpty()) {
-            send();
+        batches.flush();
+        if (!counts.isEmpty()) {
             counts.forEach(result::addProperty);
             result.addProperty("skippedUsers", skipped);
             result.addProperty("refusedUsers", refused);
@@ -72,50 +60,29 @@ final class UserUpload {
             progress.endLine();
             messages.accept("note: --overwrite replaces stored passwords, and brings removed users back");
         }
-        return refused == 0;
+        return refused == 0 && !hasNamesakes;
     }
 
-    private void send() {
-        JsonObject answer = calls.send("POST", "/users/import", body());
+    private void count(List<ImportedUser> batch, JsonObject answer) {
         for (String kind : List.of("added", "changed", "unchanged")) {
             counts.merge(kind + "Users", answer.get(kind).getAsLong(), Long::sum);
         }
-        revision = answer.get("revision").getAsLong();
-        refused += report(answer.getAsJsonArray("refused"), ": ");
-        skipped += report(answer.getAsJsonArray("skipped"), ": skipped: ");
-        batch.stream().filter(user -> names.contains(user.name())).forEach(onStored);
+        Set<ImportedUser> stored = new LinkedHashSet<>(batch);
+        refused += report(batch, answer.getAsJsonArray("refused"), ": ", stored);
+        skipped += report(batch, answer.getAsJsonArray("skipped"), ": skipped: ", stored);
+        stored.forEach(onStored);
         progress.add(batch.size());
-        batch.clear();
-        names.clear();
-        passwords = 0;
     }
 
-    private int report(JsonArray entries, String label) {
+    private int report(List<ImportedUser> batch, JsonArray entries, String label, Set<ImportedUser> stored) {
         for (JsonElement each : entries) {
             JsonObject entry = each.getAsJsonObject();
             ImportedUser user = batch.get(entry.get("index").getAsInt());
-            names.remove(user.name());
+            stored.remove(user);
+            hasNamesakes |= entry.has(Namesakes.EXISTING_USER);
             progress.endLine();
             messages.accept(user.place() + label + entry.get("reason").getAsString());
         }
         return entries.size();
-    }
-
-    private JsonObject body() {
-        JsonArray users = new JsonArray();
-        for (ImportedUser user : batch) {
-            JsonObject entry = new JsonObject();
-            entry.addProperty("name", user.name());
-            entry.addProperty(
-                    user.secret().isHash() ? "hash" : "password", user.secret().text());
-            users.add(entry);
-        }
-        JsonObject body = new JsonObject();
-        body.add("users", users);
-        body.addProperty("overwrite", overwrites);
-        if (revision != null) {
-            body.addProperty("revision", revision);
-        }
-        return body;
     }
 }

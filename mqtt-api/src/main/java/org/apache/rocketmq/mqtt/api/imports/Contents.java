@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.access.EmqxRule;
 import org.apache.rocketmq.mqtt.common.internal.access.RuleText;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -20,7 +21,9 @@ public final class Contents {
     private final String namespace;
     private final Set<String> namespaces = new TreeSet<>();
     private final Consumer<ImportedUser> users;
+    private final Consumer<ImportedUser> leftOut;
     private final Consumer<String> faults;
+    private final WildcardDenials denials;
     private final List<String> rules = new ArrayList<>();
     private final List<String> superusers = new ArrayList<>();
     private final Set<String> notes = new LinkedHashSet<>();
@@ -28,11 +31,19 @@ public final class Contents {
     private long faultCount;
     private boolean lacksDenial;
 
-    Contents(String file, String namespace, Consumer<ImportedUser> users, Consumer<String> faults) {
+    Contents(
+            String file,
+            String namespace,
+            Consumer<ImportedUser> users,
+            Consumer<ImportedUser> leftOut,
+            Consumer<String> faults,
+            WildcardDenials denials) {
         this.file = file;
         this.namespace = namespace;
         this.users = users;
+        this.leftOut = leftOut;
         this.faults = faults;
+        this.denials = denials;
     }
 
     /** @param place the number of a line, or another description of the entry */
@@ -58,10 +69,16 @@ public final class Contents {
             }
         } catch (IllegalArgumentException e) {
             fault(place, e.getMessage(), false);
+            leaveOut(place, name);
             return;
         }
         userCount++;
         users.accept(user);
+    }
+
+    /** For a user without a password that the gateway can take. */
+    void leaveOut(Object place, String name) {
+        leftOut.accept(new ImportedUser(file + ":" + place, name, Secret.UNKNOWN));
     }
 
     /** Whether an entry is of the namespace that is read. Remembers the others. */
@@ -90,6 +107,11 @@ public final class Contents {
         } catch (IllegalArgumentException e) {
             fault(place, e.getMessage(), mayDeny);
         }
+    }
+
+    /** @throws IllegalArgumentException if no rules can express the rule */
+    List<String> linesOf(EmqxRule rule) {
+        return denials.translate(rule, this::note);
     }
 
     void fault(Object place, @Nullable String reason, boolean mayDeny) {

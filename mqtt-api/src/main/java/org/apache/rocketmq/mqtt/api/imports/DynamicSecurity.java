@@ -97,6 +97,7 @@ final class DynamicSecurity {
                             true));
         } else {
             contents.note(place + " has no password, so only its rules are imported");
+            contents.leaveOut(place, name);
         }
         addRules(place, name, client);
     }

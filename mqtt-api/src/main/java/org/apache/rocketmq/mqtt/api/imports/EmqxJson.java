@@ -50,7 +50,7 @@ final class EmqxJson {
             return entry.get("created_at") instanceof Number time ? time.longValue() : 0;
         }
 
-        List<String> translate() {
+        EmqxRule rule() {
             EmqxClients clients = switch (text("type")) {
                 case "clientid" -> EmqxClients.named("client", EmqxRule.text(entry, "type_value"));
                 case "username" -> EmqxClients.named("user", EmqxRule.text(entry, "type_value"));
@@ -58,8 +58,7 @@ final class EmqxJson {
                 default -> throw new IllegalArgumentException("no type (expected: EMQX 4.3 or later)");
             };
             return new EmqxRule(
-                            text("access"), clients, text("action"), null, null, List.of(EmqxRule.text(entry, "topic")))
-                    .lines();
+                    text("access"), clients, text("action"), null, null, List.of(EmqxRule.text(entry, "topic")));
         }
     }
 
@@ -113,7 +112,8 @@ final class EmqxJson {
                 Comparator.comparingLong(RuleOf4::createdAt).thenComparing(rule -> rule.text("topic"));
         rules.sort(Comparator.comparingInt((RuleOf4 rule) -> ORDER_OF_RULES.indexOf(rule.text("type")))
                 .thenComparing(oldestFirst.reversed()));
-        rules.forEach(rule -> contents.rule(rule.place, !rule.text("access").equals("allow"), rule::translate));
+        rules.forEach(rule ->
+                contents.rule(rule.place, !rule.text("access").equals("allow"), () -> contents.linesOf(rule.rule())));
     }
 
     private void forEachEntry(BiConsumer<String, Map<?, ?>> action) throws IOException {

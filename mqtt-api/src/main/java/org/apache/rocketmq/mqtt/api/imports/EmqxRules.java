@@ -29,7 +29,7 @@ final class EmqxRules {
 
     static void add(Object place, Tuple rule, Contents contents) {
         boolean mayDeny = !rule.text(0).equals("allow");
-        contents.rule(place, mayDeny, () -> ruleOf(rule).lines());
+        contents.rule(place, mayDeny, () -> contents.linesOf(ruleOf(rule)));
         if (mayDeny && rule.items().size() > 2) {
             contents.note("a deny also refuses the wider subscriptions that include its topic, which EMQX accepts");
         }

@@ -29,12 +29,23 @@ public record ForeignFile(Path path, HashKind hashes, String namespace) {
     private static final Pattern MAC_ADDRESS_FIRST = Pattern.compile(NameList.MAC_ADDRESS + ":");
     private static final Pattern OWN_RULE = Pattern.compile("(allow|deny)\\s");
 
+    /** Reads the file apart from others. */
+    public Contents read(Consumer<ImportedUser> users, Consumer<String> faults) {
+        return read(users, user -> {}, faults, new WildcardDenials());
+    }
+
     /**
      * @param users gets each user as soon as it is read
+     * @param leftOut gets each user that has no password which the gateway can take
      * @param faults gets each entry that cannot be translated, with its place and the reason
+     * @param denials has read the files with the earlier rules
      */
-    public Contents read(Consumer<ImportedUser> users, Consumer<String> faults) {
-        Contents contents = new Contents(path.toString(), namespace, users, faults);
+    public Contents read(
+            Consumer<ImportedUser> users,
+            Consumer<ImportedUser> leftOut,
+            Consumer<String> faults,
+            WildcardDenials denials) {
+        Contents contents = new Contents(path.toString(), namespace, users, leftOut, faults, denials);
         try {
             if (!Files.isRegularFile(path)) {
                 throw new IOException("not found, or not a regular file");
@@ -134,6 +145,10 @@ public record ForeignFile(Path path, HashKind hashes, String namespace) {
                         text.getLineNumber(),
                         "no user with a known hash (expected: user:hash, or --hash plain)",
                         false);
+                if (colon > 0) {
+                    contents.leaveOut(
+                            text.getLineNumber(), line.substring(0, colon).strip());
+                }
             } else {
                 contents.user(
                         text.getLineNumber(),

@@ -114,6 +114,10 @@ public interface AccessSource {
         /** Those of the file, in any order. */
         List<String> names();
 
+        /** Null if the file has no such user. */
+        @Nullable
+        String hashInFile(String name);
+
         /**
          * Takes some ten milliseconds. Returns the present hash of the user if that fits.
          *

@@ -127,6 +127,40 @@ final class ForeignFileTest {
                         "allow both");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"#", "+/#"})
+    void aDenialOfAllTopicsOfEmqxCoversThoseWithDollar(String filter) throws IOException {
+        assertThat(read("""
+        {deny, {user, "guest"}, pubsub, ["FILTER"]}.
+        {deny, all, subscribe, [{eq, "FILTER"}]}.
+        {allow, {user, "ann"}, pubsub, ["FILTER"]}.
+        """.replace("FILTER", filter)).rules())
+                .containsExactly(
+                        "deny both user=guest",
+                        "deny subscribe filter=\"" + filter + "\"",
+                        "allow both user=ann topic=\"" + filter + "\"");
+    }
+
+    @Test
+    void noLaterRuleOfEmqxAllowsATopicWithDollarThatAWildcardHasDenied() throws IOException {
+        assertThat(read("""
+        {deny, {user, "guest"}, publish, ["+/down/#"]}.
+        {allow, all, all, ["$thing/#", "$thing/a", "${clientid}/a"]}.
+        {allow, {ipaddr, "10.0.0.1"}, all, all}.
+        {allow, all}.
+        """).rules())
+                .containsExactly(
+                        "deny publish user=guest topic=\"+/down/#\"",
+                        "deny publish user=guest topic=\"$thing/down/#\"",
+                        "allow both topic=\"$thing/#\"",
+                        "allow both topic=\"$thing/a\"",
+                        "allow both topic=%c/a",
+                        "allow both address=10.0.0.1 topic=\"#\"",
+                        "allow both topic=\"#\"",
+                        "deny publish user=guest",
+                        "allow both");
+    }
+
     @Test
     void namesEachLineThatItCannotTranslate() throws IOException {
         Contents contents = read("""

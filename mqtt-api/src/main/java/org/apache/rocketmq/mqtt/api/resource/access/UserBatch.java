@@ -8,28 +8,41 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
 import org.apache.rocketmq.mqtt.common.internal.access.StoredUser;
+import org.jspecify.annotations.Nullable;
 
-/** The users in one request of an import. An old file must undo no removal and no new password. One thread fills it. */
+/** The users in one request of an import. An old file must undo no removal and no new password, and a new user must not replace a user of {@code usersFile}. One thread fills it. */
 final class UserBatch {
     /** At which the import began. */
     final long revision;
 
+    final boolean isDryRun;
+
     private final AccessStore store;
     private final boolean overwrites;
+    private final Function<String, @Nullable String> hashesInFile;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
 
     private record Entry(int index, String name, String hash) {}
 
-    record RefusedUser(int index, String reason) {}
+    /** @param existingUser the name, if a user with this name can log in */
+    record RefusedUser(int index, String reason, @Nullable String existingUser) {}
 
     record Outcome(long added, long changed, long unchanged, List<RefusedUser> skipped) {}
 
-    UserBatch(AccessStore store, boolean overwrites, long revision) {
+    UserBatch(
+            AccessStore store,
+            Function<String, @Nullable String> hashesInFile,
+            boolean overwrites,
+            boolean isDryRun,
+            long revision) {
         this.store = store;
+        this.hashesInFile = hashesInFile;
+        this.isDryRun = isDryRun;
         this.overwrites = overwrites;
         this.revision = revision;
     }
@@ -37,6 +50,13 @@ final class UserBatch {
     /** @return false if the batch already has the name */
     boolean add(int index, String name, String hash) {
         return entries.putIfAbsent(name, new Entry(index, name, hash)) == null;
+    }
+
+    /** Whether a user with this name can log in. */
+    boolean exists(String name, @Nullable Row stored) {
+        return stored == null
+                ? hashesInFile.apply(name) != null
+                : !stored.value().equals(AccessStore.REVOKED);
     }
 
     CompletionStage<Outcome> write() {
@@ -55,17 +75,26 @@ final class UserBatch {
             Row row = stored.get(each.name);
             Edit edit = StoredUser.edit(each.name, each.hash, row);
             if (row == null) {
-                edits.add(edit);
+                String inFile = hashesInFile.apply(each.name);
+                if (overwrites || inFile == null || inFile.equals(each.hash)) {
+                    edits.add(edit);
+                } else {
+                    skipped.add(new RefusedUser(
+                            each.index, "user " + each.name + " has another hash in usersFile", each.name));
+                }
             } else if (!edit.changes(row)) {
                 unchanged++;
             } else if (overwrites && row.revision() <= revision) {
                 edits.add(edit);
                 changed += row.value().equals(AccessStore.REVOKED) ? 0 : 1;
             } else {
-                skipped.add(new RefusedUser(each.index, reasonToKeep(row)));
+                skipped.add(new RefusedUser(each.index, reasonToKeep(row), exists(each.name, row) ? each.name : null));
             }
         }
         Outcome outcome = new Outcome(edits.size() - changed, changed, unchanged, skipped);
+        if (isDryRun) {
+            return CompletableFuture.completedStage(outcome);
+        }
         return store.write(AccessStore.USERS, edits)
                 .thenCompose(isDone -> isDone ? CompletableFuture.completedStage(outcome) : write());
     }

@@ -60,6 +60,7 @@ public final class UserResource {
     record UserImport(
             @Nullable List<NewUser> users,
             @Nullable Boolean overwrite,
+            @Nullable Boolean dryRun,
             @Nullable Long revision) {}
 
     record ImportedUsers(
@@ -225,21 +226,32 @@ public final class UserResource {
                 : CompletableFuture.completedStage(wanted.revision);
         return begin.thenCompose(revision -> withStored(
                 names,
-                stored ->
-                        importAll(all, stored, new UserBatch(store, Boolean.TRUE.equals(wanted.overwrite), revision))));
+                stored -> importAll(
+                        all,
+                        stored,
+                        new UserBatch(
+                                store,
+                                users()::hashInFile,
+                                Boolean.TRUE.equals(wanted.overwrite),
+                                Boolean.TRUE.equals(wanted.dryRun),
+                                revision))));
     }
 
     private CompletionStage<ImportedUsers> importAll(List<NewUser> all, Map<String, Row> stored, UserBatch batch) {
         List<RefusedUser> refused = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {
+            NewUser user = all.get(i);
+            String existing = user.name != null && batch.exists(user.name, stored.get(user.name)) ? user.name : null;
             try {
-                String name = checked("name", all.get(i).name, AccessStore.MAX_NAME_LENGTH);
+                String name = checked("name", user.name, AccessStore.MAX_NAME_LENGTH);
                 refuseIfHiding(name, stored.get(name));
-                if (!batch.add(i, name, hashOf(name, all.get(i), stored.get(name)))) {
-                    refused.add(new RefusedUser(i, "duplicate user"));
+                // Hashing is slow, and a dry run needs the hash only to compare it.
+                boolean skipsHashing = batch.isDryRun && existing == null && user.hash == null;
+                if (!batch.add(i, name, skipsHashing ? "" : hashOf(name, user, stored.get(name)))) {
+                    refused.add(new RefusedUser(i, "duplicate user", existing));
                 }
             } catch (IllegalArgumentException | ApiException e) {
-                refused.add(new RefusedUser(i, String.valueOf(e.getMessage())));
+                refused.add(new RefusedUser(i, String.valueOf(e.getMessage()), existing));
             }
         }
         CompletionStage<UserBatch.Outcome> written = batch.write();

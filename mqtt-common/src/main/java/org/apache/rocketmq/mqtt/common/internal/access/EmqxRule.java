@@ -76,7 +76,7 @@ public record EmqxRule(
         List<String> lines = new ArrayList<>();
         for (String who : clients.conditions()) {
             for (String levels : qosConditions()) {
-                if (topics == null) {
+                if (topics == null || deniesAllTopics()) {
                     add(who + levels, "", "", lines);
                 } else {
                     topics.forEach(topic -> addTopic(who + levels, topic, lines));
@@ -84,6 +84,16 @@ public record EmqxRule(
             }
         }
         return lines;
+    }
+
+    /** Up to EMQX 5.8.1, a wildcard in a rule also covers topics that begin with {@code $}. Here it never does. */
+    public boolean deniesAllTopics() {
+        return permission.equals("deny") && topics != null && (topics.contains("#") || topics.contains("+/#"));
+    }
+
+    /** @param others null: all */
+    public EmqxRule withTopics(@Nullable List<String> others) {
+        return new EmqxRule(permission, clients, action, qos, retain, others);
     }
 
     private void addTopic(String conditions, String topic, List<String> lines) {
