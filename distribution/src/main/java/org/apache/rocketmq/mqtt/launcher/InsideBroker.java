@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationFolder;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.process.Launch;
+import org.apache.rocketmq.mqtt.launcher.process.PrivateFolder;
 import org.apache.rocketmq.mqtt.launcher.process.StopSignals;
 import org.apache.rocketmq.mqtt.meta.member.RaftExits;
 import org.slf4j.Logger;
@@ -52,6 +53,7 @@ public final class InsideBroker {
             error.accept("cannot start: " + e.getMessage());
             return;
         }
+        PrivateFolder.LOGS.restrict(home.resolve("logs"));
         RaftExits.disable();
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED); // of our Netty, not of the broker's
         HostedLaunch launch = new HostedLaunch(home.resolve("run"), RETRY_PAUSE, info, error);

@@ -22,7 +22,11 @@ public record DataFolder(Path path, FileChannel channel) implements AutoCloseabl
 
     private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
 
-    /** Creates a missing folder. @throws StartException if another process uses it, or if it is not writable */
+    /**
+     * Creates a missing folder, and keeps other users of the host out.
+     *
+     * @throws StartException if another process uses it, or if it is not writable
+     */
     public static DataFolder open(Path path) {
         Path absolute = path.toAbsolutePath().normalize();
         FileChannel channel = null;
@@ -36,6 +40,7 @@ public record DataFolder(Path path, FileChannel channel) implements AutoCloseabl
                                 + ": another process uses this folder (expected: it is stopped, or has its own MQTT_HOME)",
                         null);
             }
+            PrivateFolder.DATA.restrict(absolute);
             return new DataFolder(absolute, channel);
         } catch (IOException e) {
             closeQuietly(channel);

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +81,7 @@ public final class Launch {
         try {
             Arguments line = Arguments.parse(args);
             readyFile = line.readyFile;
+            PrivateFolder.LOGS.restrict(line.folders.home.resolve("logs"));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(stopped), name + "-stop"));
             Part part = start.apply(line.folders);
             closeAtEnd(part::close);
@@ -112,6 +114,8 @@ public final class Launch {
     public static void writeReadyFile(Path file, List<String> lines) throws IOException {
         Path unfinished = file.resolveSibling(file.getFileName() + ".part");
         Files.write(unfinished, lines);
+        // It has no secret, and mqttctl takes the address from it, also for another user with an own token.
+        Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString("rw-r--r--"));
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
