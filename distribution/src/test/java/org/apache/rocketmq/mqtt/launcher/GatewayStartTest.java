@@ -136,6 +136,33 @@ final class GatewayStartTest {
     }
 
     @Test
+    void aUserWhoLeavesTheFileLosesTheConnectionAndKeepsTheSession() throws Exception {
+        Path users = folder.resolve("users");
+        PasswordHash hash = PasswordHash.of(Host.system(), "one".getBytes(StandardCharsets.UTF_8));
+        new UsersFile(users).put("alice", hash);
+        MqttConnectOptions alice = new MqttConnectOptions();
+        alice.setUserName("alice");
+        alice.setPassword("one".toCharArray());
+        alice.setCleanSession(false);
+        try (Gateway gateway =
+                        Gateway.start(settings(Map.of("MQTT_AUTH", "file", "MQTT_USERS_FILE", users.toString())));
+                MqttClient device = new MqttClient(
+                        "tcp://127.0.0.1:" + gateway.mqttAddress().getPort(), "device", new MemoryPersistence())) {
+            device.connect(alice);
+
+            new UsersFile(users).delete("alice");
+            await().atMost(30, SECONDS).until(() -> !device.isConnected());
+
+            new UsersFile(users).put("alice", hash);
+            await().atMost(30, SECONDS)
+                    .untilAsserted(() -> assertThatCode(() -> connect(gateway, "other", "alice", "one"))
+                            .doesNotThrowAnyException());
+            assertThat(device.connectWithResult(alice).getSessionPresent()).isTrue();
+            device.disconnect();
+        }
+    }
+
+    @Test
     void wrongPasswordFileIsAConfigurationFault() throws IOException {
         Path users = Files.writeString(folder.resolve("users"), "alice:secret\n");
 

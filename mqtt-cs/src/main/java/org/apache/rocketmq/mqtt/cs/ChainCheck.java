@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
+import io.netty.channel.Channel;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -11,17 +12,19 @@ import javax.net.ssl.SSLSession;
 /** Checks the certificates of a client after its handshake, because a resumed session has not. */
 @FunctionalInterface
 public interface ChainCheck {
-    void run(X509Certificate[] chain) throws CertificateException;
+    /** @param client gets a {@code Fault} event if a certificate is revoked later */
+    void run(Channel client, X509Certificate[] chain) throws CertificateException;
 
     /**
      * Checks the chain of a session, and returns the client's own certificate.
      *
      * @throws SSLPeerUnverifiedException if the client has sent none
      */
-    default X509Certificate certificateOf(SSLSession session) throws SSLPeerUnverifiedException, CertificateException {
+    default X509Certificate certificateOf(Channel client, SSLSession session)
+            throws SSLPeerUnverifiedException, CertificateException {
         Certificate[] shown = session.getPeerCertificates();
         X509Certificate[] chain = Arrays.copyOf(shown, shown.length, X509Certificate[].class);
-        run(chain);
+        run(client, chain);
         return chain[0];
     }
 }

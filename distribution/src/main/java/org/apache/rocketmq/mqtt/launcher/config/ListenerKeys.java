@@ -81,5 +81,5 @@ final class ListenerKeys {
             .describe(
                     "How long a handshake of TLS or QUIC may take, before `connectTimeoutMs` begins; 0: that time includes it.");
     static final Key<Duration> TLS_RELOAD = TLS.key("tlsReloadSeconds", "30", Syntax.seconds(0, 86_400))
-            .describe("How often the gateway looks for changes in these files, for new connections; 0: never.");
+            .describe("How often the gateway looks for changes in these files; 0: never.");
 }

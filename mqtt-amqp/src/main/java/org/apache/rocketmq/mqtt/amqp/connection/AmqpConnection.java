@@ -303,6 +303,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements AmqpC
                 case TAKEN_OVER, DISMISSED, DISMISSED_WITHOUT_WILL ->
                     force(DisconnectReason.DISMISSED, "closed by an operator");
             }
+        } else if (Fault.REVOKED_CERTIFICATE.equals(event)) {
+            force(DisconnectReason.NOT_AUTHORIZED, Fault.REVOKED_CERTIFICATE.detail());
         } else if (event == RulesChanged.EVENT) {
             eachChannel(AmqpChannel::rulesChanged);
         } else if (event instanceof Fault fault) {

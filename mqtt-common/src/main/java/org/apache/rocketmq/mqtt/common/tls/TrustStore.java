@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * @param until when the first authority has no valid revocation list any longer, which may be past; null without lists
  */
 public record TrustStore(
-        X509ExtendedTrustManager manager, @Nullable Instant until) {
+        X509ExtendedTrustManager manager, @Nullable Instant until, RevocationLists revocations) {
 
     private static final Logger LOG = LoggerFactory.getLogger(TrustStore.class);
 
@@ -75,11 +75,13 @@ public record TrustStore(
         });
         try {
             X509ExtendedTrustManager manager = manager(trusted, lists);
+            RevocationLists revocations = new RevocationLists(lists, trusted);
             return lists.isEmpty()
-                    ? new TrustStore(manager, null)
+                    ? new TrustStore(manager, null, revocations)
                     : new TrustStore(
                             new ListExpiryCheck(manager, Set.copyOf(trusted), expiries, Instant::now),
-                            Collections.min(expiries.values()));
+                            Collections.min(expiries.values()),
+                            revocations);
         } catch (GeneralSecurityException e) {
             throw new GatewayException(Category.FATAL, authorities + ": cannot be trusted: " + e.getMessage(), e);
         }

@@ -72,6 +72,26 @@ final class TrustStoreTest {
     }
 
     @Test
+    void aCertificateIsNotRevokedBecauseItsListHasExpired() {
+        Path late = authority.revoke("late", Instant.now().minusSeconds(60), bad);
+        RevocationLists lists = trust(authority.file(), late).revocations();
+
+        assertThat(lists.revokes(List.of(good.certificate()))).isFalse();
+        assertThat(lists.revokes(List.of(bad.certificate()))).isTrue();
+    }
+
+    @Test
+    void theListOfAnotherKeyWithTheSameNameRevokesNothing() throws IOException {
+        TestAuthority renewed = TestAuthority.in(folder.resolve("renewed"), "authority");
+        Path list = renewed.revoke("renewed", good); // the same name and serial number
+
+        assertThat(trust(join(authority.file(), renewed.file()), list)
+                        .revocations()
+                        .revokes(List.of(good.certificate())))
+                .isFalse();
+    }
+
+    @Test
     void emptyListRevokesNothing() {
         believes(trust(authority.file(), authority.revoke("authority")), bad);
     }

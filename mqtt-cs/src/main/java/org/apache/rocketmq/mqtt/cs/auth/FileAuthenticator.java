@@ -7,7 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
@@ -98,7 +100,14 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
     }
 
     private synchronized void check() {
-        users.reloadIfChanged();
+        Set<String> before = users.current().names();
+        if (users.reloadIfChanged()) {
+            Set<String> removed = new HashSet<>(before);
+            removed.removeIf(users.current().names()::contains);
+            if (!removed.isEmpty()) {
+                stored.removedFromFile(removed);
+            }
+        }
     }
 
     Users usersOfFile() {

@@ -106,6 +106,11 @@ public final class StoredUsers implements AccessFeed.Follower {
         return changed(name -> names.contains(name) || names.contains(Tenant.local(name)));
     }
 
+    /** Has the connections of these users checked, in any tenant. */
+    void removedFromFile(Set<String> names) {
+        onChange.accept(name -> names.contains(Tenant.local(name)));
+    }
+
     private CompletionStage<Void> changed(Predicate<String> names) {
         return firstRows().thenAccept(first -> {
             sample = first.stream()

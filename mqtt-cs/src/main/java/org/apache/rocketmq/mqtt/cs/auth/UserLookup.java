@@ -120,10 +120,12 @@ final class UserLookup {
             if (!tenant.equals(stored.tenants().assignments().tenantOfUser(name))) {
                 return Standing.REMOVED;
             }
-            // A file ends no login: that of the gateway which accepted the client may differ from this one.
-            return row.isEmpty() && UserEntry.isFromFile(person.stamp())
-                    ? Standing.VALID
-                    : standingOf(person, common(name, row));
+            if (row.isPresent() || !UserEntry.isFromFile(person.stamp())) {
+                return standingOf(person, common(name, row));
+            }
+            // The file of the gateway that accepted the client may differ from this one, and a line may be missing by
+            // mistake. So another hash ends nothing, and a missing line ends connections, but drops no data.
+            return file.get().find(name) == null ? Standing.CHANGED : Standing.VALID;
         });
         return tenant.isDefault()
                 ? inCommonList

@@ -14,6 +14,9 @@ public record Fault(Kind kind, String detail, long maxAnswerSize) {
     /** Begins the detail of a fault of TLS with this cause. */
     public static final String EXPIRED_CERTIFICATE = "the certificate has expired";
 
+    /** Can also come long after the handshake, with a new revocation list. */
+    public static final Fault REVOKED_CERTIFICATE = new Fault(Kind.TLS, "the certificate was revoked");
+
     public Fault(Kind kind, String detail) {
         this(kind, detail, 0);
     }

@@ -66,7 +66,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private @Nullable X509Certificate certificate() throws CertificateException {
         try {
             return check.certificateOf(
-                    Objects.requireNonNull(connection.sslEngine()).getSession());
+                    client, Objects.requireNonNull(connection.sslEngine()).getSession());
         } catch (SSLPeerUnverifiedException e) {
             LOG.trace("remote={} shows no certificate", client.remoteAddress(), e);
             return null;

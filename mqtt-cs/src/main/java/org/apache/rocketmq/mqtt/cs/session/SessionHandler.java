@@ -795,6 +795,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             closeAfterAcks(DisconnectReason.DISMISSED_WITHOUT_WILL, "");
         } else if (event == EndRequest.REVOKED) {
             close(DisconnectReason.NOT_AUTHORIZED, "the user was changed or removed");
+        } else if (Fault.REVOKED_CERTIFICATE.equals(event)) {
+            close(DisconnectReason.NOT_AUTHORIZED, Fault.REVOKED_CERTIFICATE.detail());
         } else if (event == RulesChanged.EVENT) {
             rulesChanged();
         } else if (event == ChannelInputShutdownEvent.INSTANCE && channel instanceof FrontConnection) {

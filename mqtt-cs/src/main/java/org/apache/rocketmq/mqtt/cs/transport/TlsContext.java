@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.transport;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
@@ -32,6 +33,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.tls.Pem;
 import org.apache.rocketmq.mqtt.common.tls.TrustStore;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
+import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.quic.QuicTls;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,7 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The certificate of a listener and the client certificates that it accepts, loaded from the latest valid files. A
- * change does not affect existing connections.
+ * change ends only the connections with a revoked certificate.
  *
  * <p>Owns the loaded files. One thread calls {@link #reloadIfChanged}; the other methods are thread-safe.
  */
@@ -56,6 +58,7 @@ final class TlsContext {
     private final TlsSettings settings;
     private final boolean servesQuic;
     private final WatchedFiles<Loaded> files;
+    private final CertifiedConnections connections = new CertifiedConnections();
 
     /**
      * @param boringSsl null if the JDK encrypts all connections
@@ -137,6 +140,10 @@ final class TlsContext {
     void reloadIfChanged() {
         if (files.reloadIfChanged()) {
             logCertificate();
+            TrustStore trust = files.current().trust;
+            if (trust != null) {
+                connections.endRevoked(trust.revocations());
+            }
         }
     }
 
@@ -170,11 +177,21 @@ final class TlsContext {
         return until != null && until.isBefore(host.instant());
     }
 
-    /** Checks what time can have changed since the handshake of a resumed session, which TLS does not. */
-    void checkAgain(X509Certificate[] chain) throws CertificateException {
+    /** Checks what can have changed since the handshake of a resumed session, which TLS does not. */
+    void checkAgain(Channel client, X509Certificate[] chain) throws CertificateException {
         chain[0].checkValidity();
-        TrustStore trust = files.current().trust;
-        if (trust != null && hasExpiredList(trust)) {
+        if (settings.revoked() == null) {
+            return;
+        }
+        // A handshake keeps the lists with which it began. So the connection is added first, and then checked against
+        // the present lists. In the other order, a list that is loaded in between would miss it.
+        // (TlsContextTest#refusesAHandshakeThatBeganBeforeTheNewList)
+        connections.add(client, List.of(chain));
+        TrustStore trust = Objects.requireNonNull(files.current().trust);
+        if (trust.revocations().revokes(List.of(chain))) {
+            throw new CertificateException(Fault.REVOKED_CERTIFICATE.detail());
+        }
+        if (hasExpiredList(trust)) {
             trust.manager().checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
         }
     }

@@ -70,7 +70,7 @@ final class TlsResultHandler extends ChannelDuplexHandler {
     private void storeCertificate(ChannelHandlerContext ctx) {
         try {
             X509Certificate certificate = check.certificateOf(
-                    ctx.pipeline().get(SslHandler.class).engine().getSession());
+                    ctx.channel(), ctx.pipeline().get(SslHandler.class).engine().getSession());
             ConnectionOrigin.of(ctx.channel()).with(certificate).put(ctx.channel());
         } catch (SSLPeerUnverifiedException e) {
             LOG.trace("remote={} shows no certificate", ctx.channel().remoteAddress(), e);

@@ -239,6 +239,37 @@ final class FileAuthenticatorTest {
                 .isEqualTo(1);
     }
 
+    @Test
+    void aLineThatLeavesTheFileEndsConnectionsAndKeepsData() throws IOException {
+        FileAuthenticator users = open(true);
+        Authorizer.Person alice =
+                ((Accepted) verdict(users, by("c", "alice", "secret"))).person(new ClientId("c"), "192.0.2.1");
+        write("alice", "secret"); // with another salt, as in the file of another gateway
+        rounds.runUntilLoaded();
+        assertThat(users.standingOf(alice)).isCompletedWithValue(LoginCheck.Standing.VALID);
+        changes.clear();
+
+        write("bob", "secret");
+        rounds.runUntilLoaded();
+
+        assertThat(changes).hasSize(1);
+        assertThat(changes.get(0)).accepts("alice").rejects("bob");
+        assertThat(users.standingOf(alice)).isCompletedWithValue(LoginCheck.Standing.CHANGED);
+    }
+
+    @Test
+    void aStoredUserOutlastsItsLine() throws IOException {
+        FileAuthenticator users = open(true);
+        Authorizer.Person alice =
+                ((Accepted) verdict(users, by("c", "alice", "secret"))).person(new ClientId("c"), "192.0.2.1");
+        storeAlice(Files.readString(file).strip().substring("alice:".length()));
+
+        write("bob", "secret");
+        rounds.runUntilLoaded();
+
+        assertThat(users.standingOf(alice)).isCompletedWithValue(LoginCheck.Standing.VALID);
+    }
+
     /** An editor may empty the file before it writes. */
     @Test
     void doesNotUseAPartlyWrittenFile() throws IOException {

@@ -108,6 +108,28 @@ final class ClientCertificatesTest extends TlsTestBase {
         }
     }
 
+    @Test
+    void aNewListEndsTheConnectionsOfItsCertificates() throws Exception {
+        TestIdentity lost = authority.client("lost");
+        TlsSettings mutual = with(new Clients(authority.file(), true, authority.revoke("root")));
+        try (ServerUnderTest server = new ServerUnderTest(listener(mutual))) {
+            RawClient thief = encrypted(server, authority.trusting(lost));
+            thief.send(connect("thief"));
+            assertThat(thief.receive(4)).isEqualTo("20020000");
+            RawClient device = encrypted(server, authority.trusting(authority.client("device")));
+            device.send(connect("device"));
+            assertThat(device.receive(4)).isEqualTo("20020000");
+
+            authority.revoke("root", lost);
+
+            assertThat(thief.isClosed()).isTrue();
+            device.ping();
+            assertThat(server.faults("tls"))
+                    .as("a session ends as not authorized")
+                    .isZero();
+        }
+    }
+
     /** Resumed TLS sessions are refused too. */
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})

@@ -567,7 +567,7 @@ final class QuicListenerTest {
                 List.of(gateway.certificate()),
                 InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0],
                 ClientAuth.REQUIRE);
-        ChainCheck check = chain -> {
+        ChainCheck check = (_, chain) -> {
             throw new CertificateException("no valid list for " + chain[0].getSubjectX500Principal());
         };
         CompletableFuture<Fault> fault = new CompletableFuture<>();

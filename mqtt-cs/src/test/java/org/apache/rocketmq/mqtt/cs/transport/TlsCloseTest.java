@@ -55,7 +55,7 @@ final class TlsCloseTest {
                         files.certificate().toFile(), files.key().toFile())
                 .build();
         gateway.freezeTime();
-        gateway.pipeline().addLast(TlsContext.newHandler(context, gateway.alloc()), new TlsResultHandler(chain -> {}));
+        gateway.pipeline().addLast(TlsContext.newHandler(context, gateway.alloc()), new TlsResultHandler((_, _) -> {}));
         SSLEngine engine = authority.trusting(null).createSSLEngine();
         engine.setUseClientMode(true);
         client.pipeline().addLast(new SslHandler(engine));

@@ -18,7 +18,7 @@ public interface LoginCheck {
 
     enum Standing {
         VALID,
-        /** The user has other credentials now. Its connections end. */
+        /** The user has other credentials now, or its line has left the file. Its connections end. */
         CHANGED,
         /** Its wills and delayed messages are dropped too, even if its name was added again. */
         REMOVED

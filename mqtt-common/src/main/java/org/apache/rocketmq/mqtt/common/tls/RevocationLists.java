@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.tls;
+
+import java.security.GeneralSecurityException;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells which certificates the authorities have revoked. Unlike a trust manager, it ignores whether a list or a
+ * certificate has expired. Immutable.
+ */
+public record RevocationLists(List<X509CRL> lists, List<X509Certificate> trusted) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RevocationLists.class);
+
+    /** Whether a list names a certificate of the chain. As in the JDK, a trusted certificate cannot be revoked. */
+    public boolean revokes(List<X509Certificate> chain) {
+        return chain.stream()
+                .anyMatch(certificate -> lists.stream()
+                        .anyMatch(list -> list.isRevoked(certificate)
+                                && !trusted.contains(certificate)
+                                && haveOneSigner(list, certificate, chain)));
+    }
+
+    /** An authority with a new key may keep its name, and use the same serial numbers again. */
+    private boolean haveOneSigner(X509CRL list, X509Certificate certificate, List<X509Certificate> chain) {
+        return Stream.concat(trusted.stream(), chain.stream())
+                .filter(issuer -> issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()))
+                .anyMatch(issuer -> hasSignedBoth(issuer, list, certificate));
+    }
+
+    private static boolean hasSignedBoth(X509Certificate issuer, X509CRL list, X509Certificate certificate) {
+        try {
+            certificate.verify(issuer.getPublicKey());
+            list.verify(issuer.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            LOG.debug("another key of {} has signed the list or the certificate", issuer.getSubjectX500Principal(), e);
+            return false;
+        }
+    }
+}
