@@ -9,6 +9,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +29,9 @@ final class UpgradeStepsTest {
     private Path home;
 
     @Test
-    void namesOnlyTheForwardsOfASiteWithTheConfOf220AndChangesNothing() throws IOException {
+    void namesOnlyTheStepsOfASiteWithTheConfOf220AndChangesNothing() throws IOException {
         FormerFolder.unpack("/former/data-of-7b9975c0.zip", home);
+        Files.setPosixFilePermissions(home.resolve("data/meta"), PosixFilePermissions.fromString("rwxr-xr-x"));
         Map<Path, Integer> before = contents();
 
         String text = check();
@@ -37,6 +39,8 @@ final class UpgradeStepsTest {
         assertThat(text).contains("upgrade from format 6");
         assertThat(stepsIn(text))
                 .satisfiesExactly(
+                        step -> assertThat(step).contains("the start closes", "data/meta"),
+                        step -> assertThat(step).contains("leaves usersFile"),
                         step -> assertThat(step).contains("forward several", "batched", "--mode structured"),
                         step -> assertThat(step).contains("forward single", "structured"));
         assertThat(contents()).isEqualTo(before);
