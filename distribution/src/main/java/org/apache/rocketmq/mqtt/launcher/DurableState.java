@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -17,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.config.Settings.MetadataChoice;
 import org.apache.rocketmq.mqtt.launcher.process.DataFolder;
@@ -84,12 +86,23 @@ record DurableState(
             if (node.isPresent()) {
                 node.get().prepare(metadata, meters);
             }
+            demandKeysOfUpgrade(metadata, settings.access().missingForUpgrade());
             start(metadata, choice);
             LOG.info("node={} {}", name, metadata.status());
             return new DurableState(name, nodeFolder, member, metadata, host);
         } catch (IOException | InterruptedException | RuntimeException e) {
             release(metadata, member, nodeFolder);
             throw failure(e, choice, metadata != null);
+        }
+    }
+
+    private static void demandKeysOfUpgrade(Metadata metadata, List<String> missing) {
+        if (!missing.isEmpty()) {
+            metadata.beforeJoiningEarlierInstallation(() -> {
+                throw new ConfigurationException("this installation began with a release before 3.0.0, which accepted"
+                        + " logins that are now refused by default. Set these keys, so that no device is locked out"
+                        + " (docs/operation/upgrade.md):\n  " + String.join("\n  ", missing));
+            });
         }
     }
 

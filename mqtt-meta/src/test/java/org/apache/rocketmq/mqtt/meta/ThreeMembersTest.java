@@ -43,6 +43,7 @@ import org.apache.rocketmq.mqtt.meta.member.ForcedLeader;
 import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
 import org.apache.rocketmq.mqtt.meta.member.MembershipAdmin;
 import org.apache.rocketmq.mqtt.meta.member.SlowLink;
+import org.apache.rocketmq.mqtt.meta.state.DataFormat;
 import org.apache.rocketmq.mqtt.meta.state.TableDump;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -463,7 +464,7 @@ final class ThreeMembersTest {
                     .forEach((client, claim) -> assertThat(done(claim).isPresent())
                             .as("session of " + client)
                             .isTrue());
-            assertThat(done(node.bookmarks().load(""))).isEqualTo(Map.of());
+            assertThat(done(node.bookmarks().load(""))).containsOnlyKeys(DataFormat.FIRST_FORMAT);
         }
     }
 }

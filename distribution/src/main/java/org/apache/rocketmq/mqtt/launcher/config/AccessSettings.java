@@ -22,6 +22,8 @@ public record AccessSettings(List<Method> methods) {
     private static final Set<String> WITH_KEYS =
             Set.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512");
 
+    private static final String AUDIENCES = "the aud of the devices' tokens, or none if these tokens have no aud";
+
     public sealed interface Method {}
 
     public record Anonymous() implements Method {}
@@ -48,6 +50,29 @@ public record AccessSettings(List<Method> methods) {
 
     /** A class of the user, with an optional file of its parameters. */
     public record Own(String className, Optional<Path> properties) implements Method {}
+
+    /**
+     * A text for each unset key that an installation of an earlier release must set. That release accepted each audience
+     * and ignored {@code acl}. The gateway cannot know what the logins of a fleet carry, and would refuse them all.
+     */
+    public List<String> missingForUpgrade() {
+        List<String> missing = new ArrayList<>();
+        if (methods.stream()
+                .anyMatch(each ->
+                        each instanceof Jwt(var tokens) && tokens.audience().isEmpty())) {
+            missing.add(AuthKeys.JWT_AUDIENCE.name() + ": not set (expected: " + AUDIENCES + ")");
+        }
+        if (methods.stream()
+                .anyMatch(each ->
+                        (each instanceof Jwt(var tokens) && tokens.rulesClaim().isEmpty())
+                                || (each instanceof Http(var service)
+                                        && service.rulesMember().isEmpty()))) {
+            missing.add(
+                    AuthKeys.LOGIN_RULES.name()
+                            + ": not set (expected: acl to apply the rules that logins carry, or none to ignore them as before)");
+        }
+        return missing;
+    }
 
     static AccessSettings of(Validation checked) {
         List<Method> methods = new ArrayList<>();
@@ -130,6 +155,10 @@ public record AccessSettings(List<Method> methods) {
         boolean hasKeys = checked.find(AuthKeys.JWT_KEYS_FILE).isPresent() || keysUrl.isPresent();
         if (secret.isEmpty() && !hasKeys) {
             checked.missing(AuthKeys.JWT_KEYS_URL, "jwtKeysUrl, jwtKeysFile or jwtSecret, because auth=jwt");
+        }
+        if (keysUrl.isPresent() && checked.find(AuthKeys.JWT_AUDIENCE).isEmpty()) {
+            checked.missing(
+                    AuthKeys.JWT_AUDIENCE, AUDIENCES + "; the keys at jwtKeysUrl may also sign for other services");
         }
         return new Jwt(new JwtSettings(
                 JwtSettings.From.valueOf(upper(checked, AuthKeys.JWT_FROM)),

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.http.Urls;
+import org.apache.rocketmq.mqtt.cs.auth.JwtSettings;
 
 /** How clients prove their identity. */
 final class AuthKeys {
@@ -43,9 +44,9 @@ final class AuthKeys {
             .key("authPluginFile", "", Syntax.pathOrNone())
             .describe("Properties file for your own authenticator class, if `auth` names one.");
     static final Key<String> LOGIN_RULES = AUTHENTICATION
-            .key("loginRulesField", "", Syntax.anyText())
+            .key("loginRulesField", "", nameOrNone())
             .describe(
-                    "For `auth=jwt` and `http`: claim or member of the answer with the client's access rules, `acl` for those of EMQX; empty: they and `is_superuser` are ignored.");
+                    "For `auth=jwt` and `http`: claim or member of the answer with the client's access rules, `acl` for those of EMQX; `none`: they and `is_superuser` are ignored; empty: a login with `acl` is refused.");
 
     static final Key<String> LOGIN_TENANT = AUTHENTICATION
             .key("loginTenantField", "", Syntax.anyText())
@@ -81,8 +82,9 @@ final class AuthKeys {
             .describe("Accepted signature algorithms; empty: all that the secret and the keys allow.");
     static final Key<String> JWT_ISSUER =
             TOKENS.key("jwtIssuer", "", Syntax.anyText()).describe("Required issuer (`iss`); empty: any.");
-    static final Key<String> JWT_AUDIENCE =
-            TOKENS.key("jwtAudience", "", Syntax.anyText()).describe("Required audience (`aud`); empty: any.");
+    static final Key<String> JWT_AUDIENCE = TOKENS.key("jwtAudience", "", nameOrNone())
+            .describe(
+                    "Required audience (`aud`); `none` or empty: only tokens without `aud` are accepted. `jwtKeysUrl` needs a value.");
     static final Key<String> JWT_USER_CLAIM =
             TOKENS.key("jwtUserClaim", "sub", Syntax.text()).describe("Claim that contains the user name.");
     static final Key<String> JWT_MISSING_USER = TOKENS.key(
@@ -150,6 +152,10 @@ final class AuthKeys {
 
     static boolean isClass(String name) {
         return name.indexOf('.') > 0 && Syntax.className().parse(name).isPresent();
+    }
+
+    private static Syntax<String> nameOrNone() {
+        return new Syntax<>("any text", text -> Optional.of(Syntax.spelledAs(Set.of(JwtSettings.NONE), text)));
     }
 
     private static Syntax<Set<String>> algorithms() {

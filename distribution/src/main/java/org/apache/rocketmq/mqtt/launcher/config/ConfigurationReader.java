@@ -49,7 +49,6 @@ public final class ConfigurationReader {
             AclKeys.CLASS,
             AclKeys.CLOSED_TOPICS,
             AuthKeys.JWT_ISSUER,
-            AuthKeys.JWT_AUDIENCE,
             AuthKeys.JWT_CLIENT_CLAIM,
             ListenerKeys.TLS_CLIENT_CA,
             ListenerKeys.TLS_CRL,

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.cs.auth.FileAuthenticator;
 import org.apache.rocketmq.mqtt.cs.auth.HttpAuthSettings;
 import org.apache.rocketmq.mqtt.cs.auth.JwtSettings;
@@ -26,6 +27,8 @@ import org.apache.rocketmq.mqtt.launcher.config.AccessSettings.Own;
 import org.apache.rocketmq.mqtt.launcher.config.AccessSettings.Users;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class AccessSettingsTest {
 
@@ -125,25 +128,84 @@ final class AccessSettingsTest {
     void algorithmsFitTheSecretAndTheKeys() {
         assertThat(jwt(Map.of("MQTT_AUTH", "jwt", "MQTT_JWT_SECRET", SECRET)).algorithms())
                 .containsExactlyInAnyOrder("HS256", "HS384");
-        assertThat(jwt(Map.of("MQTT_AUTH", "jwt", "MQTT_JWT_KEYS_URL", "https://example.org/keys"))
+        assertThat(jwt(Map.of(
+                                "MQTT_AUTH",
+                                "jwt",
+                                "MQTT_JWT_KEYS_URL",
+                                "https://example.org/keys",
+                                "MQTT_JWT_AUDIENCE",
+                                "mqtt"))
                         .algorithms())
                 .hasSize(9)
                 .contains("RS256", "PS512", "ES384")
                 .noneMatch(name -> name.startsWith("HS"));
         assertThat(jwt(Map.of(
-                                "MQTT_AUTH", "jwt",
-                                "MQTT_JWT_KEYS_URL", "http://127.0.0.1:8080/keys",
-                                "MQTT_JWT_ALGORITHMS", "ES256,RS256"))
+                                "MQTT_AUTH",
+                                "jwt",
+                                "MQTT_JWT_KEYS_URL",
+                                "http://127.0.0.1:8080/keys",
+                                "MQTT_JWT_AUDIENCE",
+                                "none",
+                                "MQTT_JWT_ALGORITHMS",
+                                "ES256,RS256"))
                         .algorithms())
                 .isEqualTo(Set.of("ES256", "RS256"));
     }
 
     @Test
+    void keysFromAUrlNeedAnAudience() {
+        assertThat(faults(Map.of("MQTT_AUTH", "jwt", "MQTT_JWT_KEYS_URL", "https://example.org/keys")))
+                .singleElement()
+                .asString()
+                .contains("jwtAudience: not set", "or none");
+    }
+
+    @Test
+    void noneMayHaveCapitalLetters() {
+        JwtSettings tokens = jwt(Map.of(
+                "MQTT_AUTH", "jwt",
+                "MQTT_JWT_SECRET", SECRET,
+                "MQTT_JWT_AUDIENCE", "None",
+                "MQTT_LOGIN_RULES_FIELD", "NONE"));
+
+        assertThat(List.of(tokens.audience(), tokens.rulesClaim())).containsOnly(JwtSettings.NONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "jwt, '', '', jwtAudience loginRulesField",
+        "'jwt,http', mqtt, '', loginRulesField",
+        "jwt, '', acl, jwtAudience",
+        "jwt, none, none, ''",
+        "http, '', '', loginRulesField",
+        "http, '', none, ''",
+        "anonymous, '', '', ''"
+    })
+    void anUpgradeNeedsOnlyTheKeysThatApply(String auth, String audience, String field, String expected) {
+        Settings settings = load(Map.of(
+                "MQTT_AUTH", auth,
+                "MQTT_JWT_SECRET", SECRET,
+                "MQTT_HTTP_AUTH_URL", "https://example.org/auth",
+                "MQTT_JWT_AUDIENCE", audience,
+                "MQTT_LOGIN_RULES_FIELD", field));
+
+        assertThat(settings.access().missingForUpgrade().stream()
+                        .map(text -> text.substring(0, text.indexOf(':')))
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(expected);
+    }
+
+    @Test
     void algorithmWithoutAKeyIsAFault() {
         assertThat(faults(Map.of(
-                        "MQTT_AUTH", "jwt",
-                        "MQTT_JWT_KEYS_URL", "https://example.org/keys",
-                        "MQTT_JWT_ALGORITHMS", "RS256,HS256")))
+                        "MQTT_AUTH",
+                        "jwt",
+                        "MQTT_JWT_KEYS_URL",
+                        "https://example.org/keys",
+                        "MQTT_JWT_AUDIENCE",
+                        "mqtt",
+                        "MQTT_JWT_ALGORITHMS",
+                        "RS256,HS256")))
                 .singleElement()
                 .asString()
                 .endsWith("MQTT_JWT_ALGORITHMS: HS256 (expected: not that one, or a jwtSecret of its length)");
@@ -187,9 +249,14 @@ final class AccessSettingsTest {
     @Test
     void urlsMayHaveHostsWithUnderscores() {
         Settings settings = load(Map.of(
-                "MQTT_AUTH", "jwt,http",
-                "MQTT_JWT_KEYS_URL", "https://my_issuer/keys",
-                "MQTT_HTTP_AUTH_URL", "http://my_auth:8080/mqtt"));
+                "MQTT_AUTH",
+                "jwt,http",
+                "MQTT_JWT_KEYS_URL",
+                "https://my_issuer/keys",
+                "MQTT_JWT_AUDIENCE",
+                "mqtt",
+                "MQTT_HTTP_AUTH_URL",
+                "http://my_auth:8080/mqtt"));
 
         assertThat(settings.warnings()).anyMatch(warning -> warning.contains("passwords can be read on the way"));
     }

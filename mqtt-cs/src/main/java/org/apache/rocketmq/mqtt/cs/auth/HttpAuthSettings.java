@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param timeout of a request; then the client is refused
  * @param maxPending most requests at a time; further clients are refused
  * @param remembered how long a result is cached; zero: not at all
- * @param rulesMember member of the answer with access rules; empty: none
+ * @param rulesMember member of the answer with access rules, as {@link JwtSettings#rulesClaim}
  * @param tenantMember member of the answer with the tenant; empty: none
  */
 public record HttpAuthSettings(

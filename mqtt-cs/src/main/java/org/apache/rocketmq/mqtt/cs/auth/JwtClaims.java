@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.auth;
 
+import com.nimbusds.jwt.JWTClaimNames;
 import com.nimbusds.jwt.JWTClaimsSet;
 import java.text.ParseException;
 import java.time.Duration;
@@ -13,7 +14,11 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
+import org.apache.rocketmq.mqtt.cs.LogText;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks the claims of a token with a valid signature. {@code BAD_CREDENTIALS}: it has expired or is not valid yet.
@@ -21,17 +26,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class JwtClaims {
 
+    private static final Logger LOG = LoggerFactory.getLogger(JwtClaims.class);
+
     /** Accepted difference between the clocks of issuer and gateway. */
     static final Duration SKEW = Duration.ofSeconds(30);
 
     private final JwtSettings settings;
     private final LoginRuleReader rules;
     private final TenantField tenant;
+    private final LogThrottle warnings;
 
     JwtClaims(Host host, JwtSettings settings) {
         this.settings = settings;
         this.rules = new LoginRuleReader(host, settings.rulesClaim());
         this.tenant = new TenantField(settings.tenantClaim());
+        this.warnings = LogThrottle.everyTenSeconds(host::nanos);
     }
 
     /** @throws ParseException if a claim is not of its type */
@@ -49,8 +58,23 @@ final class JwtClaims {
     }
 
     private boolean isForThisGateway(JWTClaimsSet claims) {
-        return (settings.issuer().isEmpty() || settings.issuer().equals(claims.getIssuer()))
-                && (settings.audience().isEmpty() || claims.getAudience().contains(settings.audience()));
+        return (settings.issuer().isEmpty() || settings.issuer().equals(claims.getIssuer())) && hasOurAudience(claims);
+    }
+
+    /** A token with an audience is only for the services that it names (RFC 7519 section 4.1.3). */
+    private boolean hasOurAudience(JWTClaimsSet claims) {
+        String expected = settings.audience();
+        boolean fits = expected.isEmpty() || expected.equals(JwtSettings.NONE)
+                ? claims.getClaim(JWTClaimNames.AUDIENCE) == null
+                : claims.getAudience().contains(expected);
+        // The signature is valid, so the cause may be the configuration, and then a whole fleet is refused.
+        if (!fits && warnings.isDue()) {
+            LOG.warn(
+                    "token refused: aud={} does not fit jwtAudience={} (expected: the aud of the devices' tokens in that key)",
+                    LogText.of(claims.getAudience().toString()),
+                    expected);
+        }
+        return fits;
     }
 
     private Verdict accept(JWTClaimsSet claims, @Nullable String username, @Nullable Instant until)

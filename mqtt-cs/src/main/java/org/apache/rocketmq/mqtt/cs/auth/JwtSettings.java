@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * @param keysUrl URL of such a set; null: none
  * @param refresh how often the URL is read
  * @param issuer required issuer; empty: any
- * @param audience required audience; empty: any
+ * @param audience required audience; empty or {@link #NONE}: tokens must have no audience
  * @param userClaim claim with the user name
  * @param clientClaim claim with the only client identifier that may use the token; empty: all may
  * @param requireExpiry whether tokens without an expiry time are refused
  * @param threads number of threads that check signatures
- * @param rulesClaim claim with access rules; empty: none
+ * @param rulesClaim claim with access rules; {@link #NONE}: no claim; empty: a token with {@code acl} is refused
  * @param missingUser for tokens without {@code userClaim}
  * @param tenantClaim claim with the tenant; empty: none
  */
@@ -42,6 +42,9 @@ public record JwtSettings(
         String rulesClaim,
         MissingUser missingUser,
         String tenantClaim) {
+
+    /** The operator has stated that tokens have no audience, or that the rules of logins are not wanted. */
+    public static final String NONE = "none";
 
     /** Which user a token without one stands for. */
     public enum MissingUser {

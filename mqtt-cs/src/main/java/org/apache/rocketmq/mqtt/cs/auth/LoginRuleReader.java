@@ -44,26 +44,36 @@ final class LoginRuleReader {
     private final Cache<String, LoginRules> shared =
             Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
 
-    /** @param field name of the claim or member; empty: logins carry no rules */
+    /** @param field as {@link JwtSettings#rulesClaim} */
     LoginRuleReader(Host host, String field) {
         this.warnings = LogThrottle.everyTenSeconds(host::nanos);
         this.field = field;
     }
 
     boolean isEnabled() {
-        return !field.isEmpty();
+        return !field.isEmpty() && !field.equals(JwtSettings.NONE);
     }
 
-    /** Refuses the client if its rules have a mistake, because the rest might allow too much. */
+    /**
+     * Refuses the client if its rules have a mistake, or if the operator has not said what to do with rules. Without its
+     * rules, the client might get more than its issuer has meant.
+     */
     Verdict withRules(Accepted login, Map<?, ?> json) {
+        if (field.isEmpty() && json.get(USUAL_FIELD) != null) {
+            warn(
+                    login,
+                    "refused",
+                    "the login carries rules (expected: loginRulesField=acl, or none to ignore the rules)");
+            return new Refused(Cause.NOT_AUTHORIZED);
+        }
+        if (!isEnabled()) {
+            return login;
+        }
         if (!field.equals(USUAL_FIELD) && json.containsKey(USUAL_FIELD) && !hasReportedField.getAndSet(true)) {
             LOG.warn(
                     "logins carry rules in {}, which are not used (expected: loginRulesField={})",
                     USUAL_FIELD,
                     USUAL_FIELD);
-        }
-        if (!isEnabled()) {
-            return login;
         }
         try {
             boolean isSuperuser = List.of("true", "1").contains(EmqxRule.word(json.get("is_superuser")));
@@ -79,7 +89,12 @@ final class LoginRuleReader {
 
     private void warn(Accepted login, String result, String text) {
         if (warnings.isDue()) {
-            LOG.warn("user={} {}: {}: {}", LogText.of(login.user()), result, field, LogText.of(text));
+            LOG.warn(
+                    "user={} {}: {}: {}",
+                    LogText.of(login.user()),
+                    result,
+                    field.isEmpty() ? USUAL_FIELD : field,
+                    LogText.of(text));
         }
     }
 

@@ -61,7 +61,7 @@ final class JwtAuthenticatorTest {
     private String secret = SECRET;
     private JwtSettings.From from = JwtSettings.From.PASSWORD;
     private String issuer = "";
-    private String audience = "";
+    private String audience = "mqtt";
     private String userClaim = "sub";
     private String clientClaim = "";
     private boolean requireExpiry = true;
@@ -262,13 +262,25 @@ final class JwtAuthenticatorTest {
     @Test
     void checksIssuerAndAudience() throws IOException {
         issuer = "https://issuer.example.org";
-        audience = "mqtt";
         assertThat(verdict(claims())).isInstanceOf(Accepted.class);
         assertThat(verdict(claims().audience(List.of("web", "mqtt")))).isInstanceOf(Accepted.class);
         assertThat(verdict(claims().issuer("https://evil.example.org"))).isEqualTo(NOT_AUTHORIZED);
         assertThat(verdict(claims().issuer(null))).isEqualTo(NOT_AUTHORIZED);
         assertThat(verdict(claims().audience("web"))).isEqualTo(NOT_AUTHORIZED);
         assertThat(verdict(claims().audience((String) null))).isEqualTo(NOT_AUTHORIZED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "none"})
+    void refusesATokenWithAnAudienceUnlessTheKeyNamesIt(String configured) throws IOException {
+        audience = configured;
+
+        assertThat(verdict(claims().audience((String) null))).isInstanceOf(Accepted.class);
+        for (Object named : List.of("web-shop", "none", "", List.of("web-shop", "mqtt"))) {
+            assertThat(verdict(claims().claim("aud", named)))
+                    .as("aud=%s", named)
+                    .isEqualTo(NOT_AUTHORIZED);
+        }
     }
 
     @Test

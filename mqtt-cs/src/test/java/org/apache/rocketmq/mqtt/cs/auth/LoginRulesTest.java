@@ -143,9 +143,16 @@ final class LoginRulesTest {
         assertThat(login("acl", "'acl':" + acl)).isEqualTo(TestCredentials.NOT_AUTHORIZED);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"{'sub':['news/#']}", "['deny both']", "[]", "7"})
+    void refusesALoginWithRulesWhileTheKeyIsUnset(String acl) throws ParseException {
+        assertThat(login("", "'acl':" + acl)).isEqualTo(TestCredentials.NOT_AUTHORIZED);
+    }
+
     @Test
-    void aLoginGainsNothingWithoutTheKey() throws ParseException {
-        assertThat(login("", "'acl':7,'is_superuser':true")).isEqualTo(new Accepted("alice"));
+    void aLoginGainsNothingWithoutAField() throws ParseException {
+        assertThat(login("", "'acl':null,'is_superuser':true")).isEqualTo(new Accepted("alice"));
+        assertThat(login("none", "'acl':7,'none':7,'is_superuser':true")).isEqualTo(new Accepted("alice"));
     }
 
     @Test

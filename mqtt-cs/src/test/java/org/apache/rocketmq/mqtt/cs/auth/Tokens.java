@@ -75,7 +75,7 @@ final class Tokens {
                 keysUrl,
                 Duration.ofMinutes(5),
                 "",
-                "",
+                "mqtt",
                 "sub",
                 "",
                 true,

@@ -116,6 +116,7 @@ public final class Metadata implements AutoCloseable {
     private final Scheduler scheduler;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile boolean keepsWayBack;
+    private volatile @Nullable Runnable ifEarlierInstallation;
     private volatile Consumer<Throwable> failure = fault -> {};
     private volatile Supplier<Optional<MetaMember>> memberOfNode = Optional::empty;
 
@@ -350,6 +351,14 @@ public final class Metadata implements AutoCloseable {
         keepsWayBack = true;
     }
 
+    /**
+     * Lets {@link #start} run a check if the installation began with a format before 7. An exception of the check ends
+     * the start before anything is written. Call this before the start.
+     */
+    public void beforeJoiningEarlierInstallation(Runnable check) {
+        ifEarlierInstallation = check;
+    }
+
     /** Adds a member of the partition that runs in this process to {@link #status} and {@link #problems}. */
     public void reportOn(Supplier<Optional<MetaMember>> own) {
         memberOfNode = own;
@@ -389,6 +398,10 @@ public final class Metadata implements AutoCloseable {
         int format = keepsWayBack ? DataFormat.WITH_FORMAT_6 : DataFormat.NEWEST;
         for (UpgradeGuard guard : guards) {
             format = Math.min(format, guard.await());
+        }
+        Runnable check = ifEarlierInstallation;
+        if (check != null && guards.get(Homes.ROOT).beganWithEarlierFormat()) {
+            check.run();
         }
         lease.offer(format);
         if (partitions.size() > 1) {

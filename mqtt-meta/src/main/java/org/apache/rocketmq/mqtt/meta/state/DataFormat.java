@@ -28,6 +28,9 @@ public final class DataFormat {
     /** A gateway has offered {@link Feature#FORMAT_7}. */
     public static final int NEWEST = 7;
 
+    /** The bookmark with the format of the installation's first gateway. It is missing for formats before 7. */
+    public static final String FIRST_FORMAT = "first-format";
+
     private DataFormat() {}
 
     /** Whether the refusal of a join says that the gateway lacks the newest format. */

@@ -95,6 +95,9 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
         if (transaction.head.ending.containsKey(node)) { // the rows of two runs could not be told apart
             return new Result.StillEnding();
         }
+        if (transaction.head.clusterState == 0) { // no gateway has joined before
+            recordFirstFormat(command.features());
+        }
         if (before == null) {
             transaction.head.nodes++;
         }
@@ -122,6 +125,12 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
         }
         transaction.affectsPolls = true; // completes the poll of the node, which then learns that it has joined
         return Result.DONE;
+    }
+
+    private void recordFirstFormat(Set<String> features) {
+        if (features.contains(Feature.FORMAT_7.name()) && transaction.head.division.number() == Homes.ROOT) {
+            transaction.put(Table.BOOKMARKS, Keys.of(DataFormat.FIRST_FORMAT), (long) DataFormat.neededFor(features));
+        }
     }
 
     /**

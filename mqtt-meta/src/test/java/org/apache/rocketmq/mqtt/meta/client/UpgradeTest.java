@@ -40,6 +40,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A gateway starts beside members and gateways of other releases. */
 final class UpgradeTest {
@@ -228,10 +230,39 @@ final class UpgradeTest {
         assertThat(start("new").nodes().allSupport(Feature.FORMAT_7)).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 6})
+    void anInstallationOfAnEarlierReleaseStaysOneAfterTheUpgrade(int format) throws Exception {
+        join("old", format);
+        send("old", new Command.LeaveNode("old", 1));
+
+        assertThatThrownBy(() -> start("first", UpgradeTest::refuse)).hasMessage("earlier");
+        assertThat(writes).hasValue(0);
+
+        assertThat(start("first").nodes().allSupport(Feature.FORMAT_7)).isTrue();
+        assertThatThrownBy(() -> start("last", UpgradeTest::refuse)).hasMessage("earlier");
+    }
+
+    @Test
+    void aNewInstallationStaysNewForItsLaterGateways() throws Exception {
+        start("first", UpgradeTest::refuse);
+
+        assertThat(start("second", UpgradeTest::refuse).nodes().living()).hasSize(2);
+    }
+
+    private static void refuse() {
+        throw new IllegalStateException("earlier");
+    }
+
     private Metadata start(String name) throws IOException, InterruptedException {
+        return start(name, () -> {});
+    }
+
+    private Metadata start(String name, Runnable ifEarlier) throws IOException, InterruptedException {
         Metadata gateway = new Metadata(
                 null, new Link(), name, addressOf(name), TIMING, new CountingMeters(), scheduler, Host.system());
         gateways.add(gateway);
+        gateway.beforeJoiningEarlierInstallation(ifEarlier);
         gateway.start(PATIENCE);
         return gateway;
     }

@@ -66,6 +66,19 @@ public record UpgradeGuard(Transport transport, String node, long leaseMillis, D
     }
 
     /**
+     * Whether the first gateway of the installation lacked format 7. The present format cannot tell: in a rolling
+     * upgrade, the cluster changes to format 7 before its last gateway starts with this release.
+     * See {@code UpgradeTest#anInstallationOfAnEarlierReleaseStaysOneAfterTheUpgrade}.
+     */
+    public boolean beganWithEarlierFormat() throws InterruptedException {
+        // The first join writes both. In the other order, a join between the two questions would look like an old one.
+        return cluster().revision() > 0
+                && ((Answer.BookmarkValues) ask(new Query.LoadBookmarks(DataFormat.FIRST_FORMAT)))
+                        .values()
+                        .isEmpty();
+    }
+
+    /**
      * After a full stop, the metadata still has the leases of gateways that were killed. The join itself replaces the
      * lease of this node's former run.
      */
