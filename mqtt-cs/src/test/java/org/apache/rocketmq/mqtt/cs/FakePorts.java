@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.internal.access.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.access.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.access.UserNames;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
@@ -40,6 +41,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
@@ -228,7 +230,12 @@ public final class FakePorts {
                 tracer);
     }
 
-    private final class GatedAuthenticator implements QueuingAuthenticator {
+    private final class GatedAuthenticator implements QueuingAuthenticator, UserNames {
+        @Override
+        public CompletionStage<Optional<String>> findUser(Tenant tenant, String name) {
+            return UserNames.of(authenticator).findUser(tenant, name);
+        }
+
         @Override
         public CompletionStage<Verdict> authenticate(Credentials credentials, LoginAttempt attempt) {
             return logins.pass(() -> QueuingAuthenticator.authenticate(authenticator, credentials, attempt));

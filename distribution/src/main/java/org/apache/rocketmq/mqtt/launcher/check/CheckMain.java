@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
@@ -57,7 +58,10 @@ public final class CheckMain {
         if (!checkRules(settings, out)) {
             return CONFIGURATION;
         }
-        printUpgradeSteps(settings, isIn(home, configuration), out);
+        if (printUpgradeSteps(settings, isIn(home, configuration), out)
+                && !settings.access().missingForUpgrade().isEmpty()) {
+            return CONFIGURATION;
+        }
         if (settings.ownStore().isPresent()) {
             return checkStore(settings, out);
         }
@@ -76,9 +80,11 @@ public final class CheckMain {
                 .startsWith(home.toAbsolutePath().normalize());
     }
 
-    private static void printUpgradeSteps(Settings settings, boolean hasOwnFiles, PrintStream out) {
+    /** Returns whether the metadata has shown that the site needs an upgrade. */
+    private static boolean printUpgradeSteps(Settings settings, boolean hasOwnFiles, PrintStream out) {
         try {
-            StoredSite.read(settings.metadata(), Host.system()).ifPresent(site -> {
+            Optional<StoredSite> stored = StoredSite.read(settings.metadata(), Host.system());
+            stored.ifPresent(site -> {
                 List<String> steps = new UpgradeSteps(settings, site, hasOwnFiles).steps();
                 String release = site.format() == DataFormat.WITH_FORMAT_6 ? " (release 2.2.0)" : "";
                 out.println("upgrade from format " + site.format() + release + ": "
@@ -87,12 +93,14 @@ public final class CheckMain {
                 steps.forEach(step -> out.println("  - " + step));
                 out.println();
             });
+            return stored.isPresent();
         } catch (IOException | GatewayException e) {
             out.println("upgrade: the steps for this site are not known, because its metadata cannot be read: "
                     + e.getMessage() + " (expected: running members; otherwise read CHANGELOG.md)");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        return false;
     }
 
     /** Does not start the store, since a running gateway may be using its files. */

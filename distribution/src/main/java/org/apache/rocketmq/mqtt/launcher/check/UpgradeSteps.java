@@ -44,6 +44,7 @@ record UpgradeSteps(Settings settings, StoredSite site, boolean hasOwnFiles) {
                     "otherTopics=closedIfNew now closes the RocketMQ topics that openTopics does not list and no gateway"
                             + " has created. Complete the list, or set otherTopics=open");
         }
+        steps.addAll(new LoginSteps(settings.access()).steps());
         steps.addAll(new RevocationSteps(settings).steps());
         site.legacyForwards().stream().map(UpgradeSteps::ofForward).forEach(steps::add);
         return steps;

@@ -39,6 +39,7 @@ final class UpgradeStepsTest {
         assertThat(text).contains("upgrade from format 6");
         assertThat(stepsIn(text))
                 .satisfiesExactly(
+                        step -> assertThat(step).contains("client ID that is the name of another user"),
                         step -> assertThat(step).contains("the start closes", "data/meta"),
                         step -> assertThat(step).contains("leaves usersFile"),
                         step -> assertThat(step).contains("forward several", "batched", "--mode structured"),
@@ -55,6 +56,21 @@ final class UpgradeStepsTest {
                 .anyMatch(step -> step.endsWith("set privateP2pMessages=false"))
                 .anyMatch(step -> step.endsWith("set aclCoversReading=false"))
                 .noneMatch(step -> step.contains("aclDefault") || step.contains("tls"));
+    }
+
+    @Test
+    void failsForASiteWithTokensUntilItSetsTheirKeys() throws IOException {
+        FormerFolder.unpack("/former/data-of-7b9975c0.zip", home);
+        Map<String, String> keys =
+                new TreeMap<>(Map.of("MQTT_AUTH", "jwt", "MQTT_JWT_SECRET", "a secret of this test and of no other"));
+
+        assertThat(stepsIn(check(keys, CheckMain.CONFIGURATION)))
+                .anyMatch(step -> step.contains("does not start without the key jwtAudience"))
+                .anyMatch(step -> step.contains("does not start without the key loginRulesField"))
+                .noneMatch(step -> step.contains("client ID"));
+
+        keys.putAll(Map.of("MQTT_JWT_AUDIENCE", "mqtt", "MQTT_LOGIN_RULES_FIELD", "none"));
+        assertThat(check(keys)).doesNotContain("jwtAudience", "loginRulesField");
     }
 
     @Test
@@ -118,12 +134,16 @@ final class UpgradeStepsTest {
     }
 
     private String check(Map<String, String> keys) {
+        return check(keys, 4);
+    }
+
+    private String check(Map<String, String> keys, int expectedStatus) {
         Map<String, String> environment = new TreeMap<>(keys);
         environment.putAll(NO_ROCKETMQ);
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         int status = CheckMain.run(
                 home.resolve("conf"), home, environment, new PrintStream(text, true, StandardCharsets.UTF_8));
-        assertThat(status).as(text.toString(StandardCharsets.UTF_8)).isEqualTo(4);
+        assertThat(status).as(text.toString(StandardCharsets.UTF_8)).isEqualTo(expectedStatus);
         return text.toString(StandardCharsets.UTF_8);
     }
 

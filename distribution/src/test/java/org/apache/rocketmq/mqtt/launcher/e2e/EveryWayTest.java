@@ -383,12 +383,13 @@ final class EveryWayTest extends AccessFixture {
     @Test
     void theSessionOfARemovedUserKeepsNoDeviceOutEvenIfTheNameReturns() throws Exception {
         denySecret();
-        addUser(id);
-        subscribed(stored(id, "CONNACK 0"), open, secret).leave();
+        String user = "user-" + id;
+        addUser(user);
+        subscribed(stored(user, "CONNACK 0"), open, secret).leave();
         service.publish(open, PAYLOAD);
         assertForeign(id);
-        admin("DELETE", "/users/" + id, "");
-        addUser(id);
+        admin("DELETE", "/users/" + user, "");
+        addUser(user);
         assertGetsNothing(subscribed(stored(USER, "CONNACK 0"), open));
     }
 
@@ -424,6 +425,19 @@ final class EveryWayTest extends AccessFixture {
         rules();
         assertThat(socket(other).begin(id, USER, PASSWORD)).isEqualTo("CONNACK 0");
         assertThatThrownBy(owner::receive).isInstanceOf(EOFException.class);
+    }
+
+    @Test
+    void clientIdThatIsTheNameOfAnotherUser() throws Exception {
+        addUser(id);
+        denySecret();
+        assertForeign(id);
+
+        PacketClient owner = socket(gateway);
+        assertThat(owner.begin(id, id, PASSWORD)).isEqualTo("CONNACK 0");
+        assertForeign(id);
+        service.publish(all.substring(0, all.indexOf('/')) + "/p2p/" + id, PAYLOAD);
+        assertThat(owner.receiveUntil(text -> text.endsWith(PAYLOAD))).hasSize(1);
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.access;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.access.BanRules;
@@ -8,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.internal.access.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.access.LoginCheck;
 import org.apache.rocketmq.mqtt.common.internal.access.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.access.UserNames;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * the client id and the tenant. Safe for any thread.
  */
 public record BanCheck(Bans bans, Authenticator next, Tenants tenants)
-        implements QueuingAuthenticator, BanRules, LoginCheck {
+        implements QueuingAuthenticator, BanRules, LoginCheck, UserNames {
 
     private static final Verdict BANNED = RefusalReason.BANNED.verdict();
 
@@ -45,6 +47,11 @@ public record BanCheck(Bans bans, Authenticator next, Tenants tenants)
         return next instanceof LoginCheck check
                 ? check.standingOf(person)
                 : CompletableFuture.completedStage(Standing.VALID);
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> findUser(Tenant tenant, String name) {
+        return UserNames.of(next).findUser(tenant, name);
     }
 
     private boolean isBanned(Credentials credentials) {

@@ -36,6 +36,12 @@ public interface SessionStore {
     long ANY_EPOCH = -1;
 
     /**
+     * Like {@link #NO_EPOCH}, but only the login that has the session gets the claim. A client id without a session is
+     * {@linkplain Occupied#unused occupied} too. Needs format 7.
+     */
+    long OWN_SESSION = -2;
+
+    /**
      * Makes this node the owner of a client. A clean start deletes the stored session [MQTT-3.1.2-6]; any other claim
      * resumes it [MQTT-3.1.2-4]. The claim stores a session if its expiry is not 0, or if it resumes one.
      */
@@ -220,6 +226,11 @@ public interface SessionStore {
             @Nullable Will will,
             @Nullable String node)
             implements Answer {
+
+        /** The answer to {@link #OWN_SESSION} if no login has anything under the client id. */
+        public static Occupied unused(ClientId client) {
+            return new Occupied(new Claim(client, NO_EPOCH), null, SessionState.EMPTY, null, null);
+        }
 
         public Occupied with(SessionState whole) {
             return new Occupied(claim, holder, whole, will, node);

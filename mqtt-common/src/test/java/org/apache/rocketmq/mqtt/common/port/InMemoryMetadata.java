@@ -88,6 +88,9 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
             InMemorySession before = sessions.get(request.client());
             boolean isApproved = before == null || approvedEpoch == ANY_EPOCH || approvedEpoch == before.claim.epoch();
             Occupied occupied = isApproved ? null : before.keptFrom(holder);
+            if (occupied == null && approvedEpoch == OWN_SESSION && (before == null || before.holder == null)) {
+                return Occupied.unused(request.client());
+            }
             return occupied != null
                     ? occupied
                     : new Granted(claimNow(request, holder, true), dueEpochs(request.client()));

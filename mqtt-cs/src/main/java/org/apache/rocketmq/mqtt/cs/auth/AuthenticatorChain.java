@@ -15,9 +15,11 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.access.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.access.LoginCheck;
 import org.apache.rocketmq.mqtt.common.internal.access.QueuingAuthenticator;
+import org.apache.rocketmq.mqtt.common.internal.access.UserNames;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -38,7 +40,8 @@ import org.slf4j.LoggerFactory;
  * <p>Owns its authenticators and closes them, last to first. Thread-safe; each authenticator is called on the thread that
  * completed the previous one.
  */
-public final class AuthenticatorChain implements Authenticator, QueuingAuthenticator, LoginCheck, AutoCloseable {
+public final class AuthenticatorChain
+        implements Authenticator, QueuingAuthenticator, LoginCheck, UserNames, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AuthenticatorChain.class);
 
@@ -206,6 +209,11 @@ public final class AuthenticatorChain implements Authenticator, QueuingAuthentic
         return passwords()
                 .map(users -> users.standingOf(person))
                 .orElse(CompletableFuture.completedStage(Standing.VALID));
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> findUser(Tenant tenant, String name) {
+        return passwords().map(UserNames::of).orElse(UserNames.NONE).findUser(tenant, name);
     }
 
     @Override

@@ -18,9 +18,11 @@ import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
 import org.apache.rocketmq.mqtt.common.internal.access.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.access.LoginCheck;
 import org.apache.rocketmq.mqtt.common.internal.access.QueuingAuthenticator;
+import org.apache.rocketmq.mqtt.common.internal.access.UserNames;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Other threads hash the passwords. Correct passwords are cached, so that many clients can reconnect at once. Equal
  * passwords of one user that arrive at the same time are hashed once. Supports SCRAM-SHA-256. Thread-safe.
  */
-public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck, AutoCloseable {
+public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck, UserNames, AutoCloseable {
 
     private static final Duration CACHED_FOR = Duration.ofMinutes(10);
     private static final int MAX_CACHED = 100_000;
@@ -123,6 +125,14 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
     @Override
     public CompletionStage<Standing> standingOf(Authorizer.Person person) {
         return lookup.standingOf(person);
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> findUser(Tenant tenant, String name) {
+        return lookup.find(tenant, name)
+                .thenApply(found -> found.map(Found::login)
+                        .filter(login -> login.tenant().equals(tenant))
+                        .map(Accepted::user));
     }
 
     @Override

@@ -102,6 +102,9 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
      */
     private boolean mustMove;
 
+    /** The client id is the name of a user with rights that this login lacks. */
+    private boolean hasReservedId;
+
     private @Nullable Future<?> timeout;
     private @Nullable SessionOwnership ownership;
     private @Nullable PendingLogin login;
@@ -396,8 +399,25 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
             // The claim would wait until the client gives up. After a refusal, the client can try another gateway at
             // once. (MetadataOutageTest#refusesNewClientsAtOnceWithoutAValidLease)
             end(Result.UNAVAILABLE, "no contact with the metadata");
-        } else if (!refuseIfLimited(node.connectionLimiter().countConnect(id, address(), now()))) {
-            unlessOvertaken(id, () -> acquireSession(connect, person, will, authentication, accepted));
+        } else if (required != null) {
+            admit(id, () -> acquireSession(connect, person, will, authentication, accepted));
+        } else {
+            PortCall.call(
+                    channel,
+                    () -> node.reservedIds().isKeptFrom(person, new ChannelOwner(channel)),
+                    isKept -> {
+                        hasReservedId = isKept;
+                        admit(id, () -> acquireSession(connect, person, will, authentication, accepted));
+                    },
+                    fault -> failed(Result.UNAVAILABLE, "the users cannot be read", fault));
+        }
+    }
+
+    private void admit(ClientId id, Runnable acquire) {
+        // The client may have left while the users were read. A claim would close its next connection.
+        // (ReservedIdsTest#aClientThatLeavesWhileTheUsersAreReadTakesNothingOver)
+        if (phase == Phase.CHECKING && !refuseIfLimited(node.connectionLimiter().countConnect(id, address(), now()))) {
+            unlessOvertaken(id, acquire);
         }
     }
 
@@ -485,6 +505,9 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         ownership = requested;
         phase = Phase.CLAIMING;
         requested.admitBy(ticket, node.host().nanos() - age().toNanos());
+        if (hasReservedId) {
+            requested.markReserved();
+        }
         requested.acquire(
                 person,
                 accepted.client() != null,
@@ -518,7 +541,8 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         node.connectionLimiter().forgive(person.client());
         report(
                 RefusalReason.FOREIGN_SESSION,
-                "user " + LogText.of(person.local().user()));
+                "user " + LogText.of(person.local().user())
+                        + (hasReservedId ? "; the client id is the name of another user" : ""));
         end(Result.NOT_AUTHORIZED, "the session belongs to another user");
     }
 

@@ -33,6 +33,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Granted;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Occupied;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
@@ -115,6 +116,9 @@ public final class SessionOwnership {
 
     private boolean isWillDiscarded;
 
+    /** Whether {@link ReservedIds} keeps the client id from the login. */
+    private boolean isReserved;
+
     /** @param expirySeconds as in {@link SessionStore.ClaimRequest} */
     public SessionOwnership(
             EventLoopServices loop,
@@ -171,8 +175,20 @@ public final class SessionOwnership {
         boolean mayReplaceAll = ownsId || node.permissions().isUnrestricted(person);
         acquire(
                 new Login(person, onForeign, onDone, onFailure),
-                mayReplaceAll ? SessionStore.ANY_EPOCH : SessionStore.NO_EPOCH,
+                mayReplaceAll ? SessionStore.ANY_EPOCH : withoutApproval(),
                 cleanStart);
+    }
+
+    /** {@link ReservedIds} keeps the client id from the login, which can at most continue a session. Call this first. */
+    public void markReserved() {
+        isReserved = true;
+    }
+
+    /** Members of release 2.2.0 would grant an unused id. They must apply each log entry as the other members do. */
+    private long withoutApproval() {
+        return isReserved && node.ports().nodes().allSupport(Feature.FORMAT_7)
+                ? SessionStore.OWN_SESSION
+                : SessionStore.NO_EPOCH;
     }
 
     private record Login(
@@ -198,7 +214,9 @@ public final class SessionOwnership {
     private void decideSuccession(Login login, Occupied occupied) {
         PortCall.call(
                 owner,
-                () -> node.succession().decide(login.person, occupied, owner),
+                () -> isReserved
+                        ? node.reservedIds().decide(login.person, occupied, node.succession(), owner)
+                        : node.succession().decide(login.person, occupied, owner),
                 outcome -> {
                     if (outcome != Succession.Outcome.REFUSED) {
                         acquire(login, occupied.claim().epoch(), cleanStart || outcome == Succession.Outcome.FRESH);
@@ -212,7 +230,7 @@ public final class SessionOwnership {
                         .after(
                                 fault,
                                 0,
-                                () -> PortCall.run(() -> acquire(login, SessionStore.NO_EPOCH, cleanStart), owner),
+                                () -> PortCall.run(() -> acquire(login, withoutApproval(), cleanStart), owner),
                                 () -> failed(fault, login.onFailure)));
     }
 

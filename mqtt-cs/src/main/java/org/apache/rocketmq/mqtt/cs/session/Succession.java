@@ -314,7 +314,7 @@ final class Succession {
                 owner);
     }
 
-    private static <T> CompletionStage<Boolean> anyOf(Iterable<T> items, Predicate<T> test, SessionOwner owner) {
+    static <T> CompletionStage<Boolean> anyOf(Iterable<T> items, Predicate<T> test, SessionOwner owner) {
         CompletableFuture<Boolean> found = new CompletableFuture<>();
         Slices.forEach(
                 owner,

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -51,6 +52,7 @@ import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.apache.rocketmq.mqtt.cs.TestSettings;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -307,6 +309,27 @@ final class TenantLoginTest {
         assertThat(fakes.store.appended())
                 .extracting(message -> message.topic().value())
                 .containsExactly("$tenant:acme/gone");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', legacy, legacy",
+        "'', bert,",
+        "'', moved,",
+        "'', acme:bert,",
+        "acme, bert, bert",
+        "acme, acme:bert, bert",
+        "acme, moved, moved",
+        "acme, legacy,",
+        "beta, bert,",
+        "beta, acme:bert,"
+    })
+    void aNameFindsOnlyAUserOfTheSameTenant(String tenant, String name, @Nullable String user) {
+        storeUser(ACME.qualify("bert"), OF_ACME);
+        storeUser("moved", COMMON);
+        assertThat(tenants.assignments().assign("moved", ACME)).isCompleted();
+
+        assertThat(chain.findUser(new Tenant(tenant), name)).isCompletedWithValue(Optional.ofNullable(user));
     }
 
     @Test

@@ -62,6 +62,10 @@ record SessionRows(
         if (occupied != null) {
             return occupied;
         }
+        if (command.approvedEpoch() == SessionStore.OWN_SESSION
+                && (before == null || before.hasExpired(transaction.nowMillis) || !isSameLogin(command, before))) {
+            return new Result.Occupied(SessionStore.Occupied.unused(client), 0);
+        }
 
         long expirySeconds = expiryOf(command);
         boolean isResumed = before != null
@@ -149,12 +153,9 @@ record SessionRows(
 
     /** What another login would lose by a claim; null if nothing. The gateway decides, because it has the rules. */
     private @Nullable Result occupied(ClaimSession command, ClaimRow before) {
-        Person next = command.holder();
         Person holder = before.holder();
-        if (next == null
-                || (holder != null
-                        && next.user().equals(holder.user())
-                        && next.rules().equals(holder.rules()))
+        if (command.holder() == null
+                || isSameLogin(command, before)
                 || command.approvedEpoch() == SessionStore.ANY_EPOCH
                 || command.approvedEpoch() == before.epoch()
                 || before.hasExpired(transaction.nowMillis)) {
@@ -175,6 +176,15 @@ record SessionRows(
                 new SessionStore.Occupied(
                         new Claim(command.client(), before.epoch()), before.holder(), stored.state(), will, node),
                 stored.parts());
+    }
+
+    private static boolean isSameLogin(ClaimSession command, ClaimRow before) {
+        Person next = command.holder();
+        Person holder = before.holder();
+        return next != null
+                && holder != null
+                && next.user().equals(holder.user())
+                && next.rules().equals(holder.rules());
     }
 
     private static long expiryOf(ClaimSession command) {

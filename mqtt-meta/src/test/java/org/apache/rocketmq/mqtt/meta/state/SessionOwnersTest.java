@@ -98,6 +98,21 @@ final class SessionOwnersTest extends StateTestBase {
     }
 
     @Test
+    void aClaimForTheOwnSessionGetsNoOtherSessionAndNoUnusedId() {
+        writer.joinWithFeatures("n1", 1);
+        Command.ClaimSession own = RESUME.by(OWNER, SessionStore.OWN_SESSION);
+        assertThat(occupied(own)).isEqualTo(SessionStore.Occupied.unused(CLIENT));
+
+        storeSession(RESUME.by(OWNER, 0));
+        assertThat(occupied(RESUME.by(OTHER, SessionStore.OWN_SESSION)).holder())
+                .isEqualTo(OWNER);
+        writer.done("n1", new Command.ReleaseSession(granted(own), List.of()));
+
+        writer.now += 60_000;
+        assertThat(occupied(own)).isEqualTo(SessionStore.Occupied.unused(CLIENT));
+    }
+
+    @Test
     void aDueWillHasTheLoginOfItsAuthor() {
         writer.joinWithFeatures("n1", 1);
         Will will = new Will(new TopicName("w"), Payload.EMPTY, Qos.AT_MOST_ONCE, false);
