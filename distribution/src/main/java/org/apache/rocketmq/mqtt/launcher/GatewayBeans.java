@@ -55,6 +55,7 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.Store;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -63,6 +64,7 @@ import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
+import org.apache.rocketmq.mqtt.cs.access.RuleFileLog;
 import org.apache.rocketmq.mqtt.cs.access.TenantAuthorizer;
 import org.apache.rocketmq.mqtt.cs.access.TopicLimits;
 import org.apache.rocketmq.mqtt.cs.auth.AuthenticatorChain;
@@ -254,6 +256,7 @@ class GatewayBeans {
     Authorizer authorizer(
             Settings settings,
             AccessFeed accessFeed,
+            Nodes nodes,
             GatewayState stage,
             Meters meters,
             ThreadScheduler scheduler,
@@ -261,6 +264,8 @@ class GatewayBeans {
         Authorizer authorizer = AccessControl.authorizer(settings.acl(), accessFeed, scheduler, meters, host);
         if (authorizer instanceof RuleAuthorizer rules) {
             rules.onChange(tenant -> stage.accessChanges().ifPresent(live -> live.rulesChanged(tenant)));
+            RuleFileLog log = new RuleFileLog(rules, accessFeed.store(), () -> nodes.allSupport(Feature.FORMAT_7));
+            Scheduler.RepeatingTask _ = scheduler.every(WatchedFiles.CHECK_INTERVAL.toMillis(), log::update);
         }
         AccessControl.load(
                 accessFeed, settings, host); // due wills and delayed messages are checked before the listeners open

@@ -106,10 +106,24 @@ public final class PasswdMain implements Callable<Integer> {
         return switch (requests.ask(user, path)) {
             case WAS_ABSENT -> wasInFile;
             case WAS_STORED -> true;
+            case IS_OF_TENANT -> {
+                if (!wasInFile && !delete) {
+                    throw takeBack();
+                }
+                yield wasInFile;
+            }
             case STAYS_REMOVED ->
                 throw new IOException(
                         user + ": stays removed in the metadata (expected: repeat the command to add it)");
         };
+    }
+
+    /** A login finds the file first, so the new line would hide the user of the tenant. */
+    private IllegalArgumentException takeBack() throws IOException {
+        var _ = new UsersFile(path).delete(user);
+        String[] parts = user.split(":", 2);
+        return new IllegalArgumentException(user + ": the login of a user of the tenant " + parts[0]
+                + " (expected: mqttctl --tenant " + parts[0] + " users add " + parts[1] + " -)");
     }
 
     /** A mistake in the configuration must not prevent a revocation. */

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.diagnosis.Diagnosis;
 import org.apache.rocketmq.mqtt.api.diagnosis.EvidenceFinder;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.TypedLogins;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.api.resource.Contract;
 import org.apache.rocketmq.mqtt.api.resource.PublishChecks;
@@ -235,17 +236,19 @@ final class Resources {
         AccessSource source = ports.insight().access();
         AccessStore store = access.tokens().feed().store();
         AccessBarrier barrier = new AccessBarrier(access.tokens().feed(), calls);
-        routes.addAll(new BanResource(access.bans(), ports.directory(), ports.clients(), calls).routes());
-        routes.addAll(new AccessResource(access.tokens(), barrier, calls).routes());
         Tenants tenants = ports.devices().ports().tenants();
+        TypedLogins logins = new TypedLogins(tenants);
+        routes.addAll(new BanResource(access.bans(), ports.directory(), ports.clients(), logins, calls).routes());
+        routes.addAll(new AccessResource(access.tokens(), barrier, calls).routes());
         routes.addAll(new AuditResource(access.audit(), tenants, calls).routes());
         routes.addAll(new UserResource(source, store, barrier, tenants, calls).routes());
-        routes.addAll(new StoredRuleResource(source, store, barrier, new RulePreviews(ports.clients(), calls), calls)
-                .routes());
+        routes.addAll(
+                new StoredRuleResource(source, store, barrier, new RulePreviews(ports.clients(), calls), logins, calls)
+                        .routes());
         routes.addAll(new RuleResource(
                         source, checks, new KnownPersons(operations, ports.clients(), ports.history(), calls), calls)
                 .routes());
-        routes.addAll(new QuotaResource(ports.devices().ports().quotas()).routes());
+        routes.addAll(new QuotaResource(ports.devices().ports().quotas(), logins).routes());
         routes.addAll(new SetupResource(source, calls).routes());
         routes.addAll(new TenantResource(
                         ports.devices().ports().tenants(),

@@ -15,6 +15,7 @@ import java.util.Map;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.access.Token;
 import org.apache.rocketmq.mqtt.api.ctl.Ctl;
+import org.apache.rocketmq.mqtt.common.internal.access.StoredRuleText;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
@@ -140,6 +141,18 @@ final class CtlTest {
         return Files.writeString(
                         folder.resolve("users"), "user_id,password,is_superuser,namespace\nboss,p,false,acme\n")
                 .toString();
+    }
+
+    @Test
+    void importsRulesBeforeTheRuleThatTheUpgradeHasAdded(@TempDir Path folder) throws Exception {
+        String migrated = "deny both topic=a\n" + StoredRuleText.WRITTEN_OUT + "\nallow both\n";
+        gateway.send("PUT", "/rules/stored", "{\"text\":\"" + migrated.replace("\n", "\\n") + "\"}");
+        Path rules = Files.writeString(folder.resolve("rules"), "{deny, all, all, [\"secret\"]}.");
+
+        assertThat(run("import", rules.toString())).isZero();
+
+        assertThat(gateway.get("/rules/stored", "StoredRules").get("text").getAsString())
+                .containsSubsequence("topic=secret", "allow both");
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
+import org.apache.rocketmq.mqtt.common.internal.access.StoredRuleText;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -95,6 +96,11 @@ final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
         if (!hash.startsWith("hash") && !hash.startsWith("$sha256$")) {
             throw new IllegalArgumentException("unknown hash format");
         }
+    }
+
+    @Override
+    public String textOfRules(Tenant tenant, String value) {
+        return StoredRuleText.withoutMark(value);
     }
 
     @Override

@@ -4,11 +4,17 @@ package org.apache.rocketmq.mqtt.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.net.http.HttpResponse;
 import java.util.List;
 import org.apache.rocketmq.mqtt.api.ctl.Ctl;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class TenantsTest extends TwoGateways {
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
@@ -114,8 +120,91 @@ final class TenantsTest extends TwoGateways {
 
         admin("users", "add", "cars:old", "changed");
         admin("users", "add", "vans:eve", "secret");
-        admin("--tenant", "cars", "users", "add", "cars:anna", "secret");
+        assertThat(ctl(TestGateway.ADMIN, "--tenant", "cars", "users", "add", "cars:anna", "secret"))
+                .isOne();
         assertThat(admin("users", "list")).contains("cars:old", "vans:eve").doesNotContain("bob");
+    }
+
+    private String token(String role, String query) throws Exception {
+        String body = one.send("PUT", "/tokens/" + role + query, "{\"role\":\"" + role + "\"}")
+                .body();
+        return JsonParser.parseString(body).getAsJsonObject().get("token").getAsString();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ' ', textBlock = """
+            PUT /bans/user/acme:anna? ''
+            DELETE /bans/user/acme:anna? ''
+            PUT /quotas/acme:anna/sessions? {"limit":1}
+            PUT /quotas/-/sessions?user=acme:anna& {"limit":1}
+            DELETE /quotas/acme:anna/sessions? ''
+            GET /quotas?user=acme:anna& ''
+            GET /clients?user=acme:anna& ''
+            GET /rules/decision?client=c&action=publish&topic=a&user=acme:anna& ''
+            PUT /rules/stored? '{"text":"deny both user=acme:anna"}'
+            """)
+    void refusesALoginInPlaceOfAUser(String method, String path, String body) throws Exception {
+        admin("tenants", "add", "acme");
+        admin("tenants", "add", "globex");
+
+        for (String uri : List.of(path.substring(0, path.length() - 1), path + "tenant=acme")) {
+            HttpResponse<String> answer = one.send(method, uri, body);
+            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(400);
+            assertThat(answer.body()).contains("expected: anna within that tenant");
+        }
+        assertThat(one.send(method, path + "tenant=globex", body).statusCode())
+                .as("an ordinary name in another tenant")
+                .isEqualTo(200);
+        assertThat(admin("--tenant", "acme", "bans", "list") + admin("--tenant", "acme", "quotas", "list"))
+                .doesNotContain("anna");
+    }
+
+    @Test
+    void aUserWithANameLikeALoginCanBeBannedAndFreed() throws Exception {
+        assertThat(status("PUT", "/quotas/acme:eve/sessions", "{\"limit\":1}")).isEqualTo(200);
+        admin("tenants", "add", "acme");
+        one.clients.connect("car", "acme:eve");
+
+        assertThat(two.send("PUT", "/bans/user/acme:eve", "").body()).contains("\"disconnected\":1");
+        assertThat(status("DELETE", "/bans/user/acme:eve", "")).isEqualTo(200);
+        assertThat(status("DELETE", "/quotas/acme:eve/sessions", "")).isEqualTo(200);
+    }
+
+    @Test
+    void onlyAnAdminOfTheClusterChangesTheLimitOfATenantThroughQuotas() throws Exception {
+        admin("tenants", "add", "acme");
+        admin("tenants", "limit", "acme", "sessions", "2");
+        String operator = token("operator", "");
+        String ownAdmin = token("admin", "?tenant=acme");
+
+        for (String method : List.of("PUT", "DELETE")) {
+            String body = method.equals("PUT") ? "{\"limit\":-1}" : "";
+            assertThat(List.of(
+                            one.send(method, "/quotas/$tenant:acme/sessions", body, operator),
+                            one.send(method, "/quotas/$tenant/sessions?tenant=acme", body, operator),
+                            one.send(method, "/quotas/$tenant/sessions", body, ownAdmin)))
+                    .extracting(HttpResponse::statusCode)
+                    .containsOnly(403);
+        }
+        assertThat(one.send("GET", "/quotas?user=$tenant", "", ownAdmin).body())
+                .contains("\"user\":\"$tenant\"", "\"limit\":2");
+
+        assertThat(status("PUT", "/quotas/$tenant/sessions?tenant=acme", "{\"limit\":5}"))
+                .isEqualTo(200);
+        assertThat(admin("tenants", "show", "acme")).containsPattern("sessions +1 +5");
+    }
+
+    @Test
+    void theNameOfADeletedTenantNeedsAnExplicitChoice() throws Exception {
+        admin("tenants", "add", "acme");
+        Tenants tenants = Tenants.of(directory.access.newFeed());
+        Tenant acme = new Tenant("acme");
+        assertThat(tenants.replace(acme, tenants.find(acme), null)).isCompletedWithValue(true);
+
+        assertThat(ctl(TestGateway.ADMIN, "tenants", "add", "acme")).isOne();
+        assertThat(printed.toString(UTF_8)).contains("a deleted tenant had this name", "--adoptTopics");
+        assertThat(admin("tenants", "add", "acme", "--adoptTopics")).contains("state: active");
+        admin("tenants", "add", "acme");
     }
 
     @Test

@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.access.StoredRuleText;
 import org.junit.jupiter.api.Test;
 
 final class UsersAndRulesTest extends TwoGateways {
@@ -212,6 +213,15 @@ final class UsersAndRulesTest extends TwoGateways {
                         .toString())
                 .contains("\"connected\":2", "\"affected\":2", "\"a\"", "\"b\"");
         assertThat(ruleRows("")).map(AccessStore.Row::name).doesNotContain(AccessStore.RULES);
+    }
+
+    @Test
+    void marksSavedRulesAsDenyingTheRestAndShowsThemAsTheyWereSent() throws Exception {
+        storeRules("deny both topic=a");
+
+        assertThat(ruleRows("")).singleElement().matches(row -> StoredRuleText.isMarked(row.value()));
+        assertThat(two.get("/rules/stored", "StoredRules").get("text").getAsString())
+                .isEqualTo("deny both topic=a");
     }
 
     @Test

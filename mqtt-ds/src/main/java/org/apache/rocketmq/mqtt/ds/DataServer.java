@@ -581,6 +581,7 @@ public final class DataServer implements AutoCloseable {
         own.stream()
                 .filter(Namespaces::isOfTenant)
                 .forEach(topic -> tenants.namespaces().reserve(Namespaces.tenantOf(topic), topic));
+        tenants.namespaces().findTopicsWith(cluster.routes()::topicsIn);
         cluster.calls().useOwners(new NamespaceOwners(own, tenants));
         tenants.listen(backend::onTenantsChanged);
     }

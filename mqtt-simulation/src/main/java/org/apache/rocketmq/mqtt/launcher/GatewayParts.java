@@ -91,7 +91,8 @@ public final class GatewayParts {
             AccessFeed access = beans.accessFeed(metadata, scheduler, host);
             tenants = beans.tenants(access);
             Authenticator authenticator = own(beans.authenticator(settings, access, tenants, stage, meters, host));
-            Authorizer authorizer = beans.authorizer(settings, access, stage, meters, scheduler, host);
+            Authorizer authorizer =
+                    beans.authorizer(settings, access, metadata.nodes(), stage, meters, scheduler, host);
             Gateways gateways = beans.gateways(metadata.nodes(), peering.peers(), metadata.duties());
             ClientLoops loops = own(beans.clientLoops(settings, host, around.network));
             Traces traces = beans.traces(metadata.nodes(), host);

@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
 import org.apache.rocketmq.mqtt.ds.check.ClusterCheck;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.mqtt.launcher.StorePlugin;
+import org.apache.rocketmq.mqtt.launcher.config.AccessSettings;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.process.NodeSearch;
@@ -62,6 +63,7 @@ public final class CheckMain {
                 && !settings.access().missingForUpgrade().isEmpty()) {
             return CONFIGURATION;
         }
+        printSharing(settings, out);
         if (settings.ownStore().isPresent()) {
             return checkStore(settings, out);
         }
@@ -101,6 +103,26 @@ public final class CheckMain {
             Thread.currentThread().interrupt();
         }
         return false;
+    }
+
+    /** Operators tend to expect that a login keeps the topics of a user private. */
+    private static void printSharing(Settings settings, PrintStream out) {
+        boolean hasLogin = settings.access().methods().stream()
+                .anyMatch(method -> !(method instanceof AccessSettings.Anonymous
+                        || method instanceof AccessSettings.LocalAnonymous));
+        if (!hasLogin || settings.acl().own().isPresent()) {
+            return;
+        }
+        try {
+            StoredSite.readRules(settings.metadata(), Host.system())
+                    .sharing(settings.acl())
+                    .ifPresent(out::println);
+        } catch (IOException | GatewayException e) {
+            out.println("the stored rules cannot be read: " + e.getMessage()
+                    + ". Without rules, all users share all topics");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Does not start the store, since a running gateway may be using its files. */

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.state.Forward;
 import org.apache.rocketmq.mqtt.common.internal.state.StoredForwards;
@@ -30,15 +29,20 @@ import org.springframework.util.FileSystemUtils;
  * What the metadata of an installation tells about its upgrade.
  *
  * @param format the {@link DataFormat} that all its gateways use
- * @param rules the stored rules outside tenants
- * @param areRulesNew whether {@code aclDefault=denyIfNew} denies here
  * @param wasNewForTopics whether {@code otherTopics=closedIfNew} has found a new installation
  */
-record StoredSite(
-        int format, List<Forward> legacyForwards, String rules, boolean areRulesNew, boolean wasNewForTopics) {
+record StoredSite(int format, List<Forward> legacyForwards, StoredRules rules, boolean wasNewForTopics) {
 
-    private interface Metadata {
+    interface Metadata {
         Answer ask(Query query) throws IOException;
+    }
+
+    interface Reader<T> {
+        Optional<T> read(Metadata metadata) throws IOException;
+    }
+
+    private interface FolderTest {
+        boolean isWanted(Path folder) throws IOException;
     }
 
     /**
@@ -47,16 +51,28 @@ record StoredSite(
      * @throws IOException if a gateway has run on this host, and its metadata cannot be read
      */
     static Optional<StoredSite> read(MetadataChoice choice, Host host) throws IOException, InterruptedException {
-        if (choice.isInside() && !mayNeedUpgrade(choice.own().directory())) {
+        return read(choice, host, StoredSite::mayNeedUpgrade, StoredSite::of);
+    }
+
+    /** Like {@link #read}, also after the upgrade. */
+    static StoredRules readRules(MetadataChoice choice, Host host) throws IOException, InterruptedException {
+        Reader<StoredRules> reader = metadata ->
+                Optional.of(StoredRules.in(metadata, MemberFeatures.formatIn(metadata.ask(MemberFeatures.QUERY))));
+        return read(choice, host, MemberFiles::hasMetadata, reader).orElse(StoredRules.NONE);
+    }
+
+    private static <T> Optional<T> read(MetadataChoice choice, Host host, FolderTest folders, Reader<T> reader)
+            throws IOException, InterruptedException {
+        if (choice.isInside() && !folders.isWanted(choice.own().directory())) {
             return Optional.empty();
         }
         Path scratch = Files.createTempDirectory("rocketmq-mqtt-check");
         try {
             if (!choice.isInside()) {
-                return ofMembers(choice, scratch, host);
+                return ofMembers(choice, scratch, host, folders, reader);
             }
             try (MetaMember member = MemberCopy.start(choice.own(), scratch.resolve("meta"), host)) {
-                return of(member::ask);
+                return reader.read(member::ask);
             }
         } finally {
             FileSystemUtils.deleteRecursively(scratch);
@@ -67,18 +83,19 @@ record StoredSite(
         return MemberFiles.hasMetadata(folder) && MemberFiles.formatIn(folder) < DataFormat.NEWEST;
     }
 
-    private static Optional<StoredSite> ofMembers(MetadataChoice choice, Path scratch, Host host) throws IOException {
+    private static <T> Optional<T> ofMembers(
+            MetadataChoice choice, Path scratch, Host host, FolderTest folders, Reader<T> reader) throws IOException {
         TlsFiles tls = choice.nodes().isPresent()
                 ? choice.nodes().get().tls(scratch, choice.tls())
                 : choice.tls().orElse(null);
         PartitionSurvey survey = new PartitionSurvey(choice.members(), tls, host);
         PartitionSurvey.Result members = survey.run();
         if (members.hasLeader()) {
-            return of(query -> survey.askLeader(members, query));
+            return reader.read(query -> survey.askLeader(members, query));
         }
         boolean isMember = choice.nodes().isPresent()
                 && MemberFiles.hasMetadata(choice.nodes().get().directory());
-        if (isMember ? mayNeedUpgrade(choice.nodes().get().directory()) : Files.exists(choice.nodeDirectory())) {
+        if (isMember ? folders.isWanted(choice.nodes().get().directory()) : Files.exists(choice.nodeDirectory())) {
             throw new IOException("the members " + String.join(",", choice.members()) + " have no leader");
         }
         return Optional.empty();
@@ -95,24 +112,11 @@ record StoredSite(
                 return Optional.empty();
             }
         }
-        List<AccessStore.Row> rules = format < DataFormat.WITH_FLEETS
-                ? List.of()
-                : ((Answer.AccessPage) metadata.ask(new Query.FindAccess(
-                                AccessStore.RULES, List.of(AccessStore.RULES, AccessStore.NEW_RULES))))
-                        .rows();
         return Optional.of(new StoredSite(
                 format,
                 StoredForwards.legacyIn(bookmarks(metadata, StoredForwards.PREFIX)),
-                valueOf(rules, AccessStore.RULES).orElse(""),
-                valueOf(rules, AccessStore.NEW_RULES).isPresent(),
+                StoredRules.in(metadata, format),
                 bookmarks(metadata, OpenTopics.WAS_NEW).containsValue(1L)));
-    }
-
-    private static Optional<String> valueOf(List<AccessStore.Row> rows, String name) {
-        return rows.stream()
-                .filter(row -> row.name().equals(name))
-                .map(AccessStore.Row::value)
-                .findFirst();
     }
 
     private static Map<String, Long> bookmarks(Metadata metadata, String prefix) throws IOException {

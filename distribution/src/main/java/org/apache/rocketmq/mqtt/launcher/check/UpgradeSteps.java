@@ -44,6 +44,8 @@ record UpgradeSteps(Settings settings, StoredSite site, boolean hasOwnFiles) {
                     "otherTopics=closedIfNew now closes the RocketMQ topics that openTopics does not list and no gateway"
                             + " has created. Complete the list, or set otherTopics=open");
         }
+        steps.addAll(site.rules().steps(settings.acl()));
+        steps.addAll(site.rules().stepsOfTenants());
         steps.addAll(new LoginSteps(settings.access()).steps());
         steps.addAll(new RevocationSteps(settings).steps());
         site.legacyForwards().stream().map(UpgradeSteps::ofForward).forEach(steps::add);
@@ -51,7 +53,7 @@ record UpgradeSteps(Settings settings, StoredSite site, boolean hasOwnFiles) {
     }
 
     private List<NewDefault> newDefaults() {
-        boolean hasStoredRules = !site.rules().isBlank();
+        boolean hasStoredRules = !site.rules().outsideTenants().isBlank();
         boolean hasRules = hasStoredRules
                 || settings.acl().file().isPresent()
                 || settings.acl().own().isPresent();
@@ -65,7 +67,7 @@ record UpgradeSteps(Settings settings, StoredSite site, boolean hasOwnFiles) {
                         "allow",
                         false,
                         hasStoredRules
-                                && site.areRulesNew()
+                                && site.rules().areNew()
                                 && settings.acl().own().isEmpty()
                                 && settings.acl().otherwise() == AclDefault.DENY_IF_NEW,
                         "what no stored rule allows is denied"),

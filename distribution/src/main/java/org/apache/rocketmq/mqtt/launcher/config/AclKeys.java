@@ -17,7 +17,7 @@ final class AclKeys {
     static final Key<String> DEFAULT = AUTHORIZATION
             .key("aclDefault", "denyIfNew", Syntax.oneOf("deny", "allow", "denyIfNew"))
             .describe(
-                    "Decision if no rule matches. `denyIfNew` allows everything while there are no rules, and denies the rest as soon as `aclFile` is set or rules are stored. Only stored rules that date from before 2.1.0 still allow the rest.");
+                    "Decision if no rule matches. `denyIfNew` allows everything while there are no rules, and denies the rest as soon as `aclFile` is set or rules are stored. A tenant always decides this way, with its own rules.");
     static final Key<Boolean> HIDE_DENIALS = AUTHORIZATION
             .key("hideSubscribeDenials", "false", Syntax.flag())
             .describe(

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.GatewayReport;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
+import org.apache.rocketmq.mqtt.common.internal.access.StoredRuleText;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
@@ -175,6 +176,11 @@ public record AccessReport(
     @Override
     public void checkRules(String text) {
         var _ = RuleAuthorizer.checkStored(text);
+    }
+
+    @Override
+    public String textOfRules(Tenant tenant, String value) {
+        return authorizer instanceof RuleAuthorizer own ? own.textOf(tenant, value) : StoredRuleText.withoutMark(value);
     }
 
     @Override

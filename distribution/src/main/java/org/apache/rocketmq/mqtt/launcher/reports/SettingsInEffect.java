@@ -47,9 +47,7 @@ record SettingsInEffect(
         if (!rules.allowsOtherwise(Tenant.DEFAULT)) {
             return entry.instead("deny", "there are rules");
         }
-        return entry.instead(
-                "allow",
-                rules.hasRules(Tenant.DEFAULT) ? "the stored rules date from before 2.1.0" : "there are no rules");
+        return entry.instead("allow", "there are no rules");
     }
 
     private Entry otherTopics(Entry entry) {

@@ -17,7 +17,9 @@ import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
 import org.apache.rocketmq.mqtt.common.internal.access.StoredUser;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
@@ -103,7 +105,7 @@ public final class PasswdRelay implements AutoCloseable {
                 .toCompletableFuture()
                 .join();
         if (rows.isEmpty()) {
-            return Answer.WAS_ABSENT;
+            return isOfTenant(user) ? Answer.IS_OF_TENANT : Answer.WAS_ABSENT;
         }
         PasswordHash hash = new UsersFile(file).find(user);
         boolean isRemoved = rows.get(0).value().equals(AccessStore.REVOKED);
@@ -121,6 +123,16 @@ public final class PasswdRelay implements AutoCloseable {
         }
         LOG.info("user={} {} in the metadata by passwd", user, hash == null ? "removed" : "changed");
         return isRemoved ? Answer.WAS_ABSENT : Answer.WAS_STORED;
+    }
+
+    private boolean isOfTenant(String user) {
+        Tenant named = Tenants.prefixOf(user);
+        return !named.isDefault()
+                && !feed.store()
+                        .find(Tenants.KIND, List.of(named.name()))
+                        .toCompletableFuture()
+                        .join()
+                        .isEmpty();
     }
 
     @Override

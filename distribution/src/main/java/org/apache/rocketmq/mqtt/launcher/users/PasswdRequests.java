@@ -32,7 +32,9 @@ public record PasswdRequests(Path folder) {
         /** The metadata had no valid user of this name. */
         WAS_ABSENT,
         WAS_STORED,
-        STAYS_REMOVED;
+        STAYS_REMOVED,
+        /** Like {@link #WAS_ABSENT}, and the name is the login {@code TENANT:USER} for an existing tenant. */
+        IS_OF_TENANT;
 
         Path fileFor(Path request) {
             return Path.of(request + "." + name());

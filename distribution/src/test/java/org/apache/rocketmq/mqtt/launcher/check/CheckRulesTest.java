@@ -22,11 +22,27 @@ final class CheckRulesTest {
     }
 
     @Test
+    void saysThatALoginWithoutRulesSharesAllTopics() throws IOException {
+        Map<String, String> login = Map.of("MQTT_AUTH", "file", "MQTT_USERS_FILE", "none");
+
+        assertThat(CheckOutput.of(FreePorts.address(), login).text()).contains("all users share all topics");
+        assertThat(CheckOutput.of(FreePorts.address()).text()).doesNotContain("share all topics");
+    }
+
+    @Test
     void showsWarningsAndGoesOn() throws IOException {
-        CheckOutput output = check("deny both user=a,b\n");
+        CheckOutput output = check("allow both user=a,b\n");
 
         assertThat(output.text()).contains("acl.conf:1: user=a,b: the list is taken literally");
         assertThat(output.status()).as("no name server").isEqualTo(4);
+    }
+
+    @Test
+    void endsAtADenialThatCannotMatch() throws IOException {
+        CheckOutput output = check("deny both topic=secret/*\nallow both\n");
+
+        assertThat(output.text()).contains("acl.conf:1: topic=secret/*", "the deny would miss");
+        assertThat(output.status()).isEqualTo(2);
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.file.FormerFolder;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ final class UpgradeStepsTest {
         assertThat(text).contains("upgrade from format 6");
         assertThat(stepsIn(text))
                 .satisfiesExactly(
+                        step -> assertThat(step).contains("scripts for tenants"),
                         step -> assertThat(step).contains("client ID that is the name of another user"),
                         step -> assertThat(step).contains("the start closes", "data/meta"),
                         step -> assertThat(step).contains("leaves usersFile"),
@@ -81,6 +83,13 @@ final class UpgradeStepsTest {
     }
 
     @Test
+    void namesTheTenantsOfASiteWhereAllUsersShareAllTopics() throws IOException {
+        FormerFolder.unpack("/former/data-of-7b9975c0.zip", home);
+
+        assertThat(check()).contains("there are no rules in these tenants: idle. So all users share all topics");
+    }
+
+    @Test
     void saysNothingToANewInstallation() {
         assertThat(check(Map.of("MQTT_AUTH", "anonymous"))).doesNotContain("upgrade");
     }
@@ -98,7 +107,8 @@ final class UpgradeStepsTest {
 
     @Test
     void namesForAContainerOnlyTheKeysThatTheImageHadNotSet() {
-        StoredSite site = new StoredSite(6, List.of(), "allow both user=a", true, true);
+        StoredSite site =
+                new StoredSite(6, List.of(), new StoredRules(Map.of(Tenant.DEFAULT, "allow both user=a"), true), true);
         Settings settings = settings(Map.of());
 
         assertThat(keysIn(new UpgradeSteps(settings, site, false)))
@@ -113,9 +123,9 @@ final class UpgradeStepsTest {
     void namesAListOfTopicsThatBeginsToCloseTheOthers() {
         Settings settings = settings(Map.of("MQTT_OPEN_TOPICS", "fleet", "MQTT_OTHER_TOPICS", "closedIfNew"));
 
-        assertThat(keysIn(new UpgradeSteps(settings, new StoredSite(6, List.of(), "", false, false), true)))
+        assertThat(keysIn(new UpgradeSteps(settings, new StoredSite(6, List.of(), StoredRules.NONE, false), true)))
                 .contains("otherTopics=closedIfNew");
-        assertThat(keysIn(new UpgradeSteps(settings, new StoredSite(6, List.of(), "", false, true), true)))
+        assertThat(keysIn(new UpgradeSteps(settings, new StoredSite(6, List.of(), StoredRules.NONE, true), true)))
                 .doesNotContain("otherTopics=closedIfNew");
     }
 

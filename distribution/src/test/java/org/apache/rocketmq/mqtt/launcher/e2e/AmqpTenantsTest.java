@@ -105,8 +105,8 @@ final class AmqpTenantsTest {
                         "0",
                         "MQTT_LISTENERS",
                         "acme=tcp://127.0.0.1:0?tenant=acme, acme2=tcp://127.0.0.1:0?tenant=acme2"));
-        api("PUT", "/tenants/acme", "");
-        api("PUT", "/tenants/acme2", "");
+        api("PUT", "/tenants/acme", "{'adoptTopics':true}");
+        api("PUT", "/tenants/acme2", "{'adoptTopics':true}");
     }
 
     @AfterAll
@@ -368,7 +368,7 @@ final class AmqpTenantsTest {
     @Test
     void theRulesOfATenantSeeItsLocalNames() throws Exception {
         String rules = "/rules/stored" + acme.query();
-        api("PUT", rules, "{'text':'deny both topic=" + name + "/#\\ndeny purge queue=" + name + "'}");
+        api("PUT", rules, "{'text':'deny both topic=" + name + "/#\\ndeny purge queue=" + name + "\\nallow both'}");
         for (Team each : teams) {
             each.declare(name, Map.of());
         }
@@ -387,7 +387,7 @@ final class AmqpTenantsTest {
 
     @Test
     void aNewTenantInheritsNothingOfADeletedOne() throws Exception {
-        api("PUT", "/tenants/brief", "");
+        api("PUT", "/tenants/brief", "{'adoptTopics':true}");
         Channel before = open("brief");
         before.exchangeDeclare(name, "fanout");
         before.queueDeclare(name, true, false, false, Map.of("x-dead-letter-exchange", name));
@@ -396,7 +396,8 @@ final class AmqpTenantsTest {
         api("DELETE", "/tenants/brief", "");
         await().atMost(PATIENCE.multipliedBy(2))
                 .until(() -> call("GET", "/tenants/brief", "").statusCode() == 404);
-        api("PUT", "/tenants/brief", "");
+        assertThat(call("PUT", "/tenants/brief", "").statusCode()).isEqualTo(409);
+        api("PUT", "/tenants/brief", "{'adoptTopics':true}");
 
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(before.isOpen()).isFalse());
         assertThatThrownBy(() -> publishing(name, "", properties()).send(open("brief")))

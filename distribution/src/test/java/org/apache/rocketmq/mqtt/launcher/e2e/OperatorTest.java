@@ -41,7 +41,7 @@ final class OperatorTest {
         Path rules = Files.writeString(folder.resolve("acl.conf"), """
                 # rules
                 deny both topic=secret/#
-                deny both topic=d/${client_id}/#
+                deny both topic="d/${client_id}/#"
                 allow subscribe topic=$SYS/brokers/#
                 allow both
                 deny join group=closed

@@ -42,12 +42,12 @@ final class Team {
     private final List<AutoCloseable> clients = new ArrayList<>();
     private final Map<String, Device> devices = new HashMap<>();
 
-    /** Creates the tenant, unless its name is {@code default}. */
+    /** Creates the tenant, unless its name is {@code default}. Earlier tests may have left topics in its namespace. */
     Team(GatewayUnderTest gateway, String name) {
         this.gateway = gateway;
         this.name = name;
         if (!isDefault()) {
-            send("PUT", "/tenants/" + name, "{}").join();
+            send("PUT", "/tenants/" + name, "{\"adoptTopics\":true}").join();
         }
         api("PUT", "/users/" + USER, "{\"password\":\"" + PASSWORD + "\"}");
         api(

@@ -13,19 +13,25 @@ import io.netty.handler.ssl.OpenSsl;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.StandardConstants;
+import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
+import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
+import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -75,8 +81,10 @@ final class TenantAccessTest {
         other = startGateway(1);
         for (String tenant : List.of("acme", "beta")) {
             await().atMost(FrontUnderTest.PATIENCE) // until the gateways have agreed on the formats
-                    .untilAsserted(
-                            () -> admin("PUT", "/tenants/" + tenant, "{'serverNames':['" + tenant + ".example']}"));
+                    .untilAsserted(() -> admin(
+                            "PUT",
+                            "/tenants/" + tenant,
+                            "{'adoptTopics':true,'serverNames':['" + tenant + ".example']}"));
             admin("PUT", "/users/anna?tenant=" + tenant, "{'password':'" + tenant + "'}");
         }
     }
@@ -177,7 +185,10 @@ final class TenantAccessTest {
     @Test
     void aSessionHasAnOwnerWithinItsTenant() throws Exception {
         admin("PUT", "/users/bob?tenant=beta", "{'password':'beta'}");
-        admin("PUT", "/rules/stored?tenant=beta", "{'text':'allow both topic=owned/%u\\ndeny both topic=owned/#'}");
+        admin(
+                "PUT",
+                "/rules/stored?tenant=beta",
+                "{'text':'allow both topic=owned/%u\\ndeny both topic=owned/#\\nallow both'}");
         PacketClient owner = socket(gateway.address());
         assertThat(owner.resume("owned", "beta:anna", "beta")).isEqualTo("CONNACK 0");
         AccessFixture.subscribed(owner, "owned/anna").leave();
@@ -185,6 +196,28 @@ final class TenantAccessTest {
         assertThat(socket(other.address()).resume("owned", "beta:bob", "beta")).isEqualTo("CONNACK 5");
         assertThat(socket(other.address()).resume("owned", "acme:anna", "acme")).isEqualTo("CONNACK 0");
         assertThat(socket(other.address()).resume("owned", "beta:anna", "beta")).isEqualTo("CONNACK session present 0");
+    }
+
+    @Test
+    void aTenantGetsTheNamespaceOfAnotherApplicationOnlyOnRequest() throws Exception {
+        String name = "app-" + UUID.randomUUID().toString().substring(0, 8);
+        DefaultMQAdminExt application = SdkClients.admin();
+        SdkClients.start(application, gateway.nameServer());
+        try {
+            application.createAndUpdateTopicConfig(
+                    SharedRocketMq.get().brokerAddr(), new TopicConfig(name + "%orders", 1, 1));
+            await().atMost(FrontUnderTest.PATIENCE)
+                    .until(() -> application.fetchAllTopicList().getTopicList().contains(name + "%orders"));
+        } finally {
+            application.shutdown();
+        }
+
+        HttpResponse<String> refusal = gateway.api().send("PUT", "/tenants/" + name, "");
+
+        assertThat(refusal.statusCode()).isEqualTo(409);
+        assertThat(refusal.body()).contains("has topics already, such as " + name + "%orders");
+        admin("PUT", "/tenants/" + name, "{'adoptTopics':true}");
+        admin("PUT", "/tenants/" + name + "-free", "");
     }
 
     @Test
@@ -201,7 +234,7 @@ final class TenantAccessTest {
         PacketClient ofAcme = AccessFixture.subscribed(connected(other.address(), "acme"), "rules/anna", "rules/end");
         PacketClient ofBeta = AccessFixture.subscribed(connected(other.address(), "beta"), "rules/anna", "rules/end");
 
-        admin("PUT", "/rules/stored?tenant=acme", "{'text':'deny subscribe topic=rules/%u'}");
+        admin("PUT", "/rules/stored?tenant=acme", "{'text':'deny subscribe topic=rules/%u\\nallow both'}");
         AccessFixture.eventually(() -> other.metric("mqtt_denied_total") > 0);
         for (String tenant : List.of("acme", "beta")) {
             PacketClient publisher = connected(gateway.address(), tenant);
@@ -254,7 +287,7 @@ final class TenantAccessTest {
 
     @Test
     void messagesOfTheApiCountForTheTopicsAndRatesOfTheirTenant() throws Exception {
-        admin("PUT", "/tenants/small", "");
+        admin("PUT", "/tenants/small", "{'adoptTopics':true}");
         admin("PUT", "/tenants/small/quotas/topics", "{'limit':1}");
         assertThat(publishByApi("first")).isEqualTo(200);
         assertThat(publishByApi("second")).isEqualTo(400);

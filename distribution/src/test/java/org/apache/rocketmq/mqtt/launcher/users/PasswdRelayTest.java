@@ -11,7 +11,10 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.StoredUser;
+import org.apache.rocketmq.mqtt.common.internal.access.TenantEntry;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.launcher.PasswdMain;
 import org.apache.rocketmq.mqtt.launcher.process.Commands;
@@ -86,6 +89,19 @@ final class PasswdRelayTest {
         assertThat(delete(users)).isZero();
         start().close();
         assertThat(stored()).containsExactly(AccessStore.REVOKED);
+    }
+
+    @Test
+    void aNewLineMayNotHideTheUserOfATenant() throws IOException {
+        Tenant acme = new Tenant("acme");
+        assertThat(Tenants.of(store.newFeed())
+                        .replace(acme, null, new TenantEntry(acme, TenantEntry.State.ACTIVE, 1, List.of())))
+                .isCompletedWithValue(true);
+
+        try (PasswdRelay relay = start()) {
+            assertThat(requests.ask("acme:anna", users)).isEqualTo(Answer.IS_OF_TENANT);
+            assertThat(requests.ask("other:anna", users)).isEqualTo(Answer.WAS_ABSENT);
+        }
     }
 
     @Test

@@ -102,7 +102,7 @@ final class Import {
         }
         var _ = calls.send("PUT", "/tenants/" + namespace, new JsonObject());
         tell("note: the namespace " + namespace + " becomes a tenant, whose users log in as " + namespace + ":USER");
-        // A tenant allows what no rule denies, also where the default tenant does not.
+        // A tenant without rules allows everything, also where the default tenant does not.
         boolean allowsRest = new RuleUpload(calls, this::tell).allowsOtherwise();
         return store(within, faults, allowsRest ? List.of() : List.of("deny both"));
     }

@@ -26,6 +26,7 @@ record Option(String scope, String name, OptionValue value, String help) {
     private static final List<Option> ALL = List.of(
             in("rules check", "address", text("ADDRESS"), "of the client; default: that of its last connection"),
             of("address", text("ADDRESS"), "only this IP address, or a network such as 10.0.0.0/8"),
+            of("adoptTopics", NONE, "allows a name with existing RocketMQ topics, or the name of a deleted tenant"),
             in(
                     "clients list",
                     "after",

@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.api.imports.Contents;
 import org.apache.rocketmq.mqtt.api.imports.ForeignFile;
+import org.apache.rocketmq.mqtt.common.internal.access.StoredRuleText;
 import org.jspecify.annotations.Nullable;
 
 /** Adds the rules of files to the stored rules. Comments mark those of each file, so that its next import replaces them. */
@@ -40,8 +42,7 @@ record RuleUpload(ImportCalls calls, Consumer<String> messages) {
         files.forEach((file, contents) -> {
             // an empty or wrong file must not remove the denials of its last import
             if (contents.faultCount() == 0 || !contents.rules().isEmpty()) {
-                int last = lines.indexOf(BEGIN + NAMESPACE);
-                replace(lines, "rules of " + nameOf(file), contents.rules(), last < 0 ? lines.size() : last);
+                replace(lines, "rules of " + nameOf(file), contents.rules(), beforeLastRule(lines));
             }
             replace(lines, "superusers of " + nameOf(file), contents.superusers(), 0);
         });
@@ -69,6 +70,14 @@ record RuleUpload(ImportCalls calls, Consumer<String> messages) {
                     + " (expected: deny both or allow both as the last rule, as in the source)");
         }
         return stored.get("rules").getAsLong();
+    }
+
+    /** A last rule that an import or the upgrade has added would hide the rules after it. */
+    private static int beforeLastRule(List<String> lines) {
+        return IntStream.of(lines.indexOf(BEGIN + NAMESPACE), lines.indexOf(StoredRuleText.WRITTEN_OUT))
+                .filter(index -> index >= 0)
+                .min()
+                .orElse(lines.size());
     }
 
     /** A newer export at another path would otherwise seem to replace them. */

@@ -14,7 +14,7 @@ final class TenantCommands {
                     .help("the teams that have their own clients, topics and users"),
             Command.get("tenants show NAME", TENANT).help("a tenant, with its use and limits"),
             Command.put("tenants add NAME", TENANT)
-                    .options("serverNames", "reason")
+                    .options("serverNames", "adoptTopics", "reason")
                     .help("adds a tenant, or sets the TLS server names that lead to it, separated by commas"),
             Command.put("tenants limit NAME KIND LIMIT", TENANT + "/quotas/{kind}")
                     .options("reason")

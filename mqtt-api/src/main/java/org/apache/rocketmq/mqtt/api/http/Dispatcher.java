@@ -42,12 +42,14 @@ public final class Dispatcher {
     private final Router router;
     private final Callers callers;
     private final Scopes scopes;
+    private final TypedLogins logins;
     private final AuditLog audit;
     private final Executor threads;
 
     public Dispatcher(
             List<Route> routes, Tokens tokens, Operators operators, Tenants tenants, AuditLog audit, Executor threads) {
         this.scopes = new Scopes(tenants);
+        this.logins = new TypedLogins(tenants);
         this.router = new Router(routes);
         this.callers = new Callers(tokens, operators);
         this.audit = audit;
@@ -189,7 +191,9 @@ public final class Dispatcher {
         Request local = new Request(call.caller, call.address, match.values(), query, call::header, call.body);
         Scope scope = scopes.of(route, local);
         match.check(query);
-        return CompletableFuture.completedFuture(scope.enter(local))
+        Request qualified = scope.enter(local);
+        logins.refuseIn(route, qualified);
+        return CompletableFuture.completedFuture(qualified)
                 .thenCompose(request -> route.handler().handle(request))
                 .handleAsync(
                         (result, fault) ->

@@ -32,6 +32,9 @@ public interface AccessSource {
     /** @throws IllegalArgumentException with the lines that keep this text from being stored as rules */
     void checkRules(String text);
 
+    /** The rules that a stored value stands for, as operators edit them. */
+    String textOfRules(Tenant tenant, String value);
+
     /** By the key of a file: a text that is equal on gateways which use the same contents. */
     Map<String, String> fileDigests();
 

@@ -17,6 +17,7 @@ import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.RulesOfClients;
+import org.apache.rocketmq.mqtt.common.internal.access.StoredRuleText;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -25,7 +26,6 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.cs.LogText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class RuleAuthorizer implements Authorizer {
 
     /** The source of the rules in the metadata. */
-    public static final String STORED = "stored rules";
+    public static final String STORED = RuleFile.STORED;
 
     private static final Logger LOG = LoggerFactory.getLogger(RuleAuthorizer.class);
 
@@ -50,13 +50,15 @@ public final class RuleAuthorizer implements Authorizer {
 
     private final AclDefault otherwise;
     private final LongSupplier millis;
-    private final RuleHistory history = new RuleHistory();
+    private final RuleHistory history;
     private final @Nullable WatchedFiles<RuleFile> file;
     private final List<Consumer<Tenant>> listeners = new CopyOnWriteArrayList<>();
     /** Of the default tenant, and of the others that have rules. */
     private final Map<Tenant, RuleSources> byTenant = new ConcurrentHashMap<>();
     /** The rows in use. Guarded by this. */
     private Map<Tenant, String> texts = Map.of();
+
+    private volatile FileVersion fileInUse;
 
     /** See {@link AccessStore#NEW_RULES}. */
     private volatile boolean isNew;
@@ -77,9 +79,9 @@ public final class RuleAuthorizer implements Authorizer {
         this.file = file;
         this.otherwise = otherwise;
         this.millis = millis;
-        byTenant.put(
-                Tenant.DEFAULT,
-                new RuleSources(NO_STORED, file == null ? NO_FILE : file.current(), otherwise != AclDefault.DENY));
+        fileInUse = new FileVersion(millis.getAsLong(), file == null ? NO_FILE : file.current());
+        history = new RuleHistory(fileInUse.sinceMillis());
+        byTenant.put(Tenant.DEFAULT, sourcesOf(Tenant.DEFAULT, NO_STORED, fileInUse.file()));
     }
 
     /**
@@ -137,18 +139,19 @@ public final class RuleAuthorizer implements Authorizer {
         return listing;
     }
 
-    /**
-     * Replaces the stored rules. Not for event loops: the time grows with the rules.
-     *
-     * @throws IllegalArgumentException if the text has errors; the earlier rules stay in use
-     */
+    /** Whether the value of a row has more than comments. */
+    public static boolean hasRulesIn(Tenant tenant, String value) {
+        return !RuleFile.stored(tenant, value).rules().rules.isEmpty();
+    }
+
+    /** Replaces the stored rules outside tenants. Not for event loops: the time grows with the rules. */
     public synchronized void useStored(String text) {
-        use(Tenant.DEFAULT, sourcesWith(Tenant.DEFAULT, RuleFile.parse(STORED, text, false), isNew));
+        use(Tenant.DEFAULT, sourcesWith(Tenant.DEFAULT, RuleFile.stored(Tenant.DEFAULT, text)));
         logWarnings(listing());
         logWarnings(storedListing(Tenant.DEFAULT));
     }
 
-    /** Uses all rows of {@link AccessStore#RULES}, and parses those that have changed. Throws like {@link #useStored}. */
+    /** Uses all rows of {@link AccessStore#RULES}, and parses the rows that have changed. */
     public synchronized void useRows(Collection<AccessStore.Row> rows) {
         Map<Tenant, String> next = new LinkedHashMap<>();
         rows.stream()
@@ -157,16 +160,26 @@ public final class RuleAuthorizer implements Authorizer {
         isNew = rows.stream().anyMatch(row -> row.name().equals(AccessStore.NEW_RULES));
         history.useRows(
                 rows,
-                (tenant, text) -> text.equals(texts.get(tenant)) ? of(tenant).stored() : parse(tenant, text));
+                (tenant, value) -> value.equals(texts.get(tenant))
+                        ? of(tenant).stored()
+                        : RuleFile.stored(tenant, textOf(tenant, value)));
         Set<Tenant> tenants = new LinkedHashSet<>(next.keySet());
         tenants.addAll(texts.keySet());
         for (Tenant tenant : tenants) {
-            String text = next.getOrDefault(tenant, "");
-            if (!text.equals(texts.getOrDefault(tenant, ""))) {
-                useStored(tenant, text);
+            String value = next.getOrDefault(tenant, "");
+            if (!value.equals(texts.getOrDefault(tenant, ""))) {
+                useStored(tenant, textOf(tenant, value));
             }
         }
         texts = next;
+    }
+
+    /** The rules that the value of a row stands for, as they apply and as operators edit them. Not for event loops. */
+    public String textOf(Tenant tenant, String value) {
+        if (StoredRuleText.isMarked(value)) {
+            return StoredRuleText.withoutMark(value);
+        }
+        return otherwise.allowedTheRest(tenant, isNew) ? EarlierRules.migrated(tenant, value) : value;
     }
 
     private void useStored(Tenant tenant, String text) {
@@ -174,22 +187,12 @@ public final class RuleAuthorizer implements Authorizer {
             useStored(text);
             return;
         }
-        use(tenant, text.isEmpty() ? null : new RuleSources(parse(tenant, text), NO_FILE, true));
+        use(tenant, text.isEmpty() ? null : sourcesWith(tenant, RuleFile.stored(tenant, text)));
     }
 
     private void use(Tenant tenant, @Nullable RuleSources sources) {
         byTenant.compute(tenant, (same, old) -> sources);
         listeners.forEach(listener -> listener.accept(tenant));
-    }
-
-    /** The fault of one tenant must not stop the gateway. */
-    private static RuleFile parse(Tenant tenant, String text) {
-        try {
-            return RuleFile.parse(STORED, text, false);
-        } catch (IllegalArgumentException e) {
-            LOG.error("tenant={} is denied everything: {}", tenant, LogText.of(String.valueOf(e.getMessage())));
-            return RuleFile.parse(STORED, "deny both", false);
-        }
     }
 
     private RuleSources of(Tenant tenant) {
@@ -202,28 +205,37 @@ public final class RuleAuthorizer implements Authorizer {
             file.reloadIfChanged();
             RuleSources current = of(Tenant.DEFAULT);
             if (!file.current().rules().equals(current.file().rules())) {
-                history.fileEnds(current, millis.getAsLong());
-                use(Tenant.DEFAULT, sourcesWith(Tenant.DEFAULT, current.stored(), isNew));
+                fileInUse = new FileVersion(millis.getAsLong(), file.current());
+                history.fileEnds(current, fileInUse.sinceMillis());
+                use(Tenant.DEFAULT, sourcesWith(Tenant.DEFAULT, current.stored()));
                 logWarnings(listing());
             }
         }
     }
 
-    private RuleSources sourcesWith(Tenant tenant, RuleFile stored, boolean areNew) {
-        boolean allows = allowsOtherwise(tenant, stored, areNew);
-        return new RuleSources(
-                allows && tenant.isDefault() && otherwise != AclDefault.ALLOW ? stored.withWarningIfOpen() : stored,
-                file == null || !tenant.isDefault() ? NO_FILE : file.current().after(stored),
-                allows);
+    FileVersion fileInUse() {
+        return fileInUse;
     }
 
-    private boolean allowsOtherwise(Tenant tenant, RuleFile stored, boolean areNew) {
-        return !tenant.isDefault()
-                || switch (otherwise) {
-                    case ALLOW -> true;
-                    case DENY -> false;
-                    case DENY_IF_NEW -> !areNew || stored.rules().rules.isEmpty();
-                };
+    boolean needsFileLog() {
+        return history.keepsFiles(of(Tenant.DEFAULT));
+    }
+
+    private RuleSources sourcesWith(Tenant tenant, RuleFile stored) {
+        return sourcesOf(
+                tenant,
+                stored,
+                file == null || !tenant.isDefault() ? NO_FILE : file.current().after(stored));
+    }
+
+    private RuleSources sourcesOf(Tenant tenant, RuleFile stored, RuleFile ofFile) {
+        boolean allowsOtherwise = switch (tenant.isDefault() ? otherwise : AclDefault.DENY_IF_NEW) {
+            case ALLOW -> true;
+            case DENY -> false;
+            case DENY_IF_NEW ->
+                stored.rules().rules.isEmpty() && ofFile.rules().rules.isEmpty();
+        };
+        return new RuleSources(stored, ofFile, allowsOtherwise);
     }
 
     /** Whether a request without a matching rule is allowed. */
@@ -234,7 +246,7 @@ public final class RuleAuthorizer implements Authorizer {
     /** Compares the rules in use with a draft. Not for event loops. */
     public RuleChange changeTo(RulesOfClients.Draft draft) {
         RuleFile stored = RuleFile.parse(STORED, draft.text(), false);
-        return new RuleChange(of(draft.tenant()), sourcesWith(draft.tenant(), stored, isNew));
+        return new RuleChange(of(draft.tenant()), sourcesWith(draft.tenant(), stored));
     }
 
     /** The rules at an earlier time; null if they are the present ones, or were not kept. */
@@ -246,8 +258,7 @@ public final class RuleAuthorizer implements Authorizer {
         RuleFile stored = formerStored == null ? now.stored() : formerStored;
         return formerStored == null && formerFile == null
                 ? null
-                : new RuleSources(
-                        stored, formerFile == null ? now.file() : formerFile, allowsOtherwise(tenant, stored, isNew));
+                : sourcesOf(tenant, stored, formerFile == null ? now.file() : formerFile);
     }
 
     /** The listener runs on the thread that changed the rules, when the new ones are in use. */

@@ -9,24 +9,46 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.file.EncodingException;
 import org.apache.rocketmq.mqtt.common.file.FileText;
 import org.apache.rocketmq.mqtt.common.internal.access.RuleText;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.access.RuleListing.Line;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A valid text of rules: of a file, of the metadata or of a login. */
 record RuleFile(RuleSet rules, RuleListing listing) {
 
+    /** The source of the rules in the metadata. */
+    static final String STORED = "stored rules";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RuleFile.class);
     private static final int MAX_FAULTS = 20;
 
     /** @throws IllegalArgumentException with at most {@value #MAX_FAULTS} faults, each with the file and the line */
     static RuleFile read(Path file, byte[] content) {
         try {
-            return parse(file.toString(), FileText.of(content), false, RuleParser::withPlainKeywords);
+            return parse(file.toString(), FileText.of(content), true, RuleParser::withPlainKeywords);
         } catch (EncodingException e) {
             throw new IllegalArgumentException(file + ":" + e.line() + ": " + e.reason(), e);
         }
+    }
+
+    /** Stored rules always load, because only a running gateway can replace them. Faulty ones deny everything. */
+    static RuleFile stored(Tenant tenant, String text) {
+        try {
+            return parse(STORED, text, false);
+        } catch (IllegalArgumentException e) {
+            LOG.error("tenant={} is denied everything: {}", tenant, LogText.of(String.valueOf(e.getMessage())));
+            return parse(STORED, "deny both", false);
+        }
+    }
+
+    /** A text that {@link #read} has accepted, as {@link RuleFileLog} has stored it. */
+    static RuleFile logged(String text) {
+        return parse("an earlier aclFile", text, false, RuleParser::withPlainKeywords);
     }
 
     /** @param isStrict whether a denial with {@link LiteralText} outside of quotes is a fault, not only a warning */
@@ -72,15 +94,20 @@ record RuleFile(RuleSet rules, RuleListing listing) {
                 continue;
             }
             String value = word.substring(word.indexOf('=') + 1);
-            if (needsQuotes
-                    && !line.text().contains(RuleText.quoted(word))
-                    && !line.text().contains(RuleText.quoted(value))) {
+            if (needsQuotes && !isQuoted(word, line) && !isQuoted(value, line)) {
                 throw new IllegalArgumentException(
                         warning + ", so the deny would miss; put it in \" if you mean this very text");
             }
             warnings.add(new Line(line.number(), warning));
         }
         return warnings;
+    }
+
+    /** The keyword of a word may have capital letters in the line. */
+    private static boolean isQuoted(String text, Line line) {
+        return line.text()
+                .toLowerCase(Locale.ROOT)
+                .contains(RuleText.quoted(text).toLowerCase(Locale.ROOT));
     }
 
     private static void refuseOtherSyntax(String source, Line line) {
@@ -99,21 +126,6 @@ record RuleFile(RuleSet rules, RuleListing listing) {
                     listing.source() + ": too many rules with a regular expression (expected: at most " + most + ")");
         }
         return this;
-    }
-
-    /** The same rules, with a warning at the last one if they leave requests undecided. */
-    RuleFile withWarningIfOpen() {
-        List<Rule> all = rules.rules;
-        if (all.isEmpty()
-                || Stream.of(Rule.Actions.PUBLISH, Rule.Actions.SUBSCRIBE)
-                        .allMatch(action -> all.stream().anyMatch(rule -> Shadow.matchesAll(rule, action)))) {
-            return this;
-        }
-        List<Line> warnings = new ArrayList<>(listing.warnings());
-        warnings.add(new Line(
-                all.get(all.size() - 1).line(),
-                "all that no rule denies is allowed (expected: deny both or allow both as the last rule)"));
-        return new RuleFile(rules, new RuleListing(listing.source(), listing.rules(), warnings));
     }
 
     /** The same rules, with warnings about those that the earlier ones leave without effect. */

@@ -23,11 +23,26 @@ final class RuleHistory {
     private final NavigableMap<Long, RuleFile> files = new ConcurrentSkipListMap<>();
     private volatile Map<Tenant, NavigableMap<Long, RuleFile>> stored = Map.of();
 
-    /** Takes the rows of {@link AccessStore#FORMER_RULES}, which never change. */
+    /** The versions of the file that any gateway has used, by the time of their begin. */
+    private volatile NavigableMap<Long, RuleFile> loggedFiles = Collections.emptyNavigableMap();
+
+    /** From this time on, the gateway has seen the versions of its file itself. */
+    private final long startMillis;
+
+    RuleHistory(long startMillis) {
+        this.startMillis = startMillis;
+    }
+
+    /** Takes the rows of {@link AccessStore#FORMER_RULES} and {@link AccessStore#RULES_OF_FILE}, which never change. */
     void useRows(Collection<AccessStore.Row> rows, BiFunction<Tenant, String, RuleFile> parser) {
         Map<Tenant, NavigableMap<Long, RuleFile>> next = new HashMap<>();
+        NavigableMap<Long, RuleFile> nextFiles = new TreeMap<>();
         for (AccessStore.Row row : rows) {
-            if (Tenant.local(row.name()).startsWith(AccessStore.FORMER_RULES)) {
+            if (row.name().startsWith(AccessStore.RULES_OF_FILE)) {
+                long since = FileVersion.sinceOf(row);
+                RuleFile known = loggedFiles.get(since);
+                nextFiles.put(since, known == null ? RuleFile.logged(row.value()) : known);
+            } else if (Tenant.local(row.name()).startsWith(AccessStore.FORMER_RULES)) {
                 Tenant tenant = Tenant.of(row.name());
                 long end = Long.parseLong(Tenant.local(row.name()).substring(AccessStore.FORMER_RULES.length()));
                 RuleFile known = storedOf(tenant).get(end);
@@ -36,13 +51,20 @@ final class RuleHistory {
             }
         }
         stored = next;
+        loggedFiles = nextFiles;
+    }
+
+    /** Whether the versions of the file matter. A history that has begun continues, or it would have gaps. */
+    boolean keepsFiles(RuleSources current) {
+        return !files.isEmpty()
+                || !loggedFiles.isEmpty()
+                || Stream.of(current.stored(), current.file())
+                        .flatMap(each -> each.rules().rules.stream())
+                        .anyMatch(rule -> rule.actions() == Rule.Actions.PARTIAL);
     }
 
     void fileEnds(RuleSources last, long millis) {
-        if (!files.isEmpty()
-                || Stream.of(last.stored(), last.file())
-                        .flatMap(each -> each.rules().rules.stream())
-                        .anyMatch(rule -> rule.actions() == Rule.Actions.PARTIAL)) {
+        if (keepsFiles(last)) {
             while (files.size() >= AccessStore.MAX_FORMER_RULES
                     || files.values().stream()
                                     .mapToInt(each -> each.rules().rules.size())
@@ -66,7 +88,13 @@ final class RuleHistory {
 
     @Nullable
     RuleFile fileAt(Tenant tenant, long millis) {
-        return tenant.isDefault() ? at(files, millis) : null;
+        if (!tenant.isDefault()) {
+            return null;
+        }
+        NavigableMap<Long, RuleFile> logged = loggedFiles;
+        return millis < startMillis && !logged.isEmpty()
+                ? logged.floorEntry(Math.max(millis, logged.firstKey())).getValue()
+                : at(files, millis);
     }
 
     private static @Nullable RuleFile at(NavigableMap<Long, RuleFile> versions, long millis) {

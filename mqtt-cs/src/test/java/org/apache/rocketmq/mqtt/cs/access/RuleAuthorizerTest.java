@@ -90,7 +90,7 @@ final class RuleAuthorizerTest {
     @Test
     void understandsThePlaceholdersOfEmqx() throws IOException {
         RuleAuthorizer rules =
-                open("deny both topic=${username}/${clientid}\ndeny both topic=%${clientid}\nallow both");
+                open("deny both topic=${username}/${clientid}\ndeny both topic=\"%${clientid}\"\nallow both");
         assertThat(List.of("alice/pump-1", "${clientid}")).noneMatch(topic -> mayPublish(rules, topic));
         assertThat(List.of("alice/pump-2", "pump-1")).allMatch(topic -> mayPublish(rules, topic));
     }

@@ -185,12 +185,21 @@ final class RuleFileTest {
                 "topic=$delayed/# prefix",
                 "topic=$sys/# case"
             })
-    void warnsAboutTextThatIsTakenLiterally(String word, String cause) {
-        assertThat(parse("# rules\ndeny subscribe " + word).listing().warningTexts())
+    void textThatIsTakenLiterallyIsAFaultInADenialAndAWarningElsewhere(String word, String cause) {
+        assertThatThrownBy(() -> parse("# rules\ndeny subscribe " + word))
+                .hasMessageStartingWith("acl.conf:2: " + word + ": ")
+                .hasMessageContainingAll(cause, "the deny would miss");
+        assertThat(parse("# rules\nallow subscribe " + word).listing().warningTexts())
                 .singleElement()
                 .asString()
                 .startsWith("acl.conf:2: " + word + ": ")
                 .contains(cause, "taken literally");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"topic=\"secret/*\"", "\"topic=secret/*\"", "\"TOPIC=secret/*\""})
+    void aDenialInQuotesMeansThisVeryText(String condition) {
+        assertThat(parse("deny both " + condition).listing().rules()).hasSize(1);
     }
 
     @ParameterizedTest

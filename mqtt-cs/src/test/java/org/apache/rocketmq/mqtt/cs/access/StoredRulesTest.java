@@ -7,12 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessCopy;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
+import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.RulesOfClients;
+import org.apache.rocketmq.mqtt.common.internal.access.StoredRuleText;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.ReplyProofs;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -52,20 +56,23 @@ final class StoredRulesTest {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            DENY_IF_NEW, true,  allow both topic=a,            false, 0
-            DENY_IF_NEW, true,  '# none',                      true,  0
-            DENY_IF_NEW, false, allow both topic=a,            true,  1
-            DENY_IF_NEW, false, allow both topic=a,            true,  1
-            DENY_IF_NEW, false, allow both topic=a;deny both,  false, 0
-            DENY_IF_NEW, false, allow publish;deny subscribe,  true,  0
-            ALLOW,       true,  allow both topic=a,            true,  0
-            DENY,        false, '',                            false, 0
+            DENY_IF_NEW, true,  allow both topic=a,            false
+            DENY_IF_NEW, true,  deny both topic=a,             false
+            DENY_IF_NEW, true,  '# none',                      true
+            DENY_IF_NEW, false, allow both topic=a,            false
+            DENY_IF_NEW, false, deny both topic=a,             true
+            DENY_IF_NEW, false, allow both topic=a;deny both,  false
+            DENY_IF_NEW, false, allow publish;deny subscribe,  true
+            ALLOW,       true,  allow both topic=a,            true
+            DENY,        false, deny both topic=a,             false
+            DENY,        false, '',                            false
             """)
-    void onlyNewRulesDenyTheRest(AclDefault otherwise, boolean isNew, String text, boolean allows, int warnings) {
+    void rulesDenyTheRestUnlessTheyWereWrittenToAllowIt(
+            AclDefault otherwise, boolean isNew, String text, boolean allows) {
         RuleAuthorizer rules = stored(otherwise, isNew, text);
 
         assertThat(mayPublish(rules, PUMP)).isEqualTo(allows);
-        assertThat(rules.storedListing(Tenant.DEFAULT).warnings()).hasSize(warnings);
+        assertThat(rules.storedListing(Tenant.DEFAULT).warnings()).isEmpty();
         assertThat(rules.allowsOtherwise(new Tenant("acme"))).isTrue();
     }
 
@@ -83,6 +90,13 @@ final class StoredRulesTest {
         assertThat(mayPublish(
                         stored(AclDefault.DENY, true, "allow both user~=" + expression), TestRules.person(user, "c")))
                 .isEqualTo(matches);
+    }
+
+    @Test
+    void storedRulesAlwaysLoad() {
+        assertThat(mayPublish(stored(AclDefault.DENY, true, "deny both topic=secret/*;allow both"), PUMP))
+                .isTrue();
+        assertThat(mayPublish(stored(AclDefault.ALLOW, true, "nonsense"), PUMP)).isFalse();
     }
 
     @Test
@@ -170,6 +184,61 @@ final class StoredRulesTest {
         assertThat(Stream.of(9, 10, 19, 20, 30).filter(time -> wasWithheld(rules, acme, time)))
                 .containsExactly(10, 19);
         assertThat(wasWithheld(rules, Tenant.DEFAULT, 10)).isFalse();
+    }
+
+    @Test
+    void formerRulesOfThisReleaseDeniedTheRest() {
+        Tenant acme = new Tenant("acme");
+        RuleAuthorizer rules = stored(AclDefault.DENY_IF_NEW, true, "");
+        String text = "allow partial\ndeny both topic=c";
+        rules.useRows(List.of(
+                new Row(acme.qualify(AccessStore.FORMER_RULES + 10), text, 1),
+                new Row(acme.qualify(AccessStore.FORMER_RULES + 20), StoredRuleText.marked(text), 2)));
+
+        assertThat(Stream.of(9, 10, 20).filter(time -> wasWithheld(rules, acme, time)))
+                .containsExactly(10);
+    }
+
+    private static RuleAuthorizer startedAt(long millis, Path file, MemoryAccessStore store, boolean isUpgraded) {
+        RuleAuthorizer rules = RuleAuthorizer.open(file, AclDefault.DENY, () -> millis, new CountingMeters());
+        var _ = AccessCopy.of(store.newFeed(), AccessStore.RULES, rows -> rules.useRows(rows.values()));
+        new RuleFileLog(rules, store, () -> isUpgraded).update();
+        return rules;
+    }
+
+    private static List<Row> loggedFiles(MemoryAccessStore store) {
+        return store.listAll(AccessStore.RULES, AccessStore.RULES_OF_FILE, new ArrayList<>())
+                .toCompletableFuture()
+                .join();
+    }
+
+    @Test
+    void aRightThatTheFileGainedOpensOnlyLaterMessagesAlsoAfterRestarts(@TempDir Path folder) throws IOException {
+        MemoryAccessStore store = new MemoryAccessStore();
+        Path file = Files.writeString(folder.resolve("acl"), "ALLOW both topic=a\nallow partial");
+        var _ = startedAt(10, file, store, true);
+        Files.writeString(file, "allow both");
+
+        for (long start : new long[] {20, 30}) {
+            RuleAuthorizer rules = startedAt(start, file, store, true);
+            assertThat(Stream.of(5, 19, 20, 35).filter(time -> wasWithheld(rules, Tenant.DEFAULT, time)))
+                    .containsExactly(5, 19);
+        }
+        assertThat(loggedFiles(store)).hasSize(2);
+    }
+
+    @Test
+    void storesAFewVersionsOfTheFileOnceTheyMatterAndTheUpgradeIsFinished(@TempDir Path folder) throws IOException {
+        MemoryAccessStore store = new MemoryAccessStore();
+        Path file = folder.resolve("acl");
+        var _ = startedAt(1, Files.writeString(file, "allow both"), store, true);
+        var _ = startedAt(2, Files.writeString(file, "allow partial"), store, false);
+        assertThat(loggedFiles(store)).isEmpty();
+
+        for (int i = 3; i < 2 * AccessStore.MAX_FORMER_RULES; i++) {
+            var _ = startedAt(i, Files.writeString(file, "allow partial user=" + i), store, true);
+        }
+        assertThat(loggedFiles(store)).hasSize(AccessStore.MAX_FORMER_RULES);
     }
 
     @Test

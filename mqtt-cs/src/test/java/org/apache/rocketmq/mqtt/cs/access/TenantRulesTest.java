@@ -9,6 +9,7 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
 import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
+import org.apache.rocketmq.mqtt.common.internal.access.StoredRuleText;
 import org.apache.rocketmq.mqtt.common.internal.access.TenantEntry;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
@@ -27,6 +28,7 @@ import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.LoginRules;
 import org.apache.rocketmq.mqtt.cs.TestSettings;
+import org.apache.rocketmq.mqtt.cs.access.EarlierRules.Effect;
 import org.apache.rocketmq.mqtt.cs.auth.AnonymousAuthenticator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -86,6 +88,48 @@ final class TenantRulesTest {
         assertThat(permissions.isUnrestricted(anna(ACME))).isFalse();
         assertThat(new TenantAuthorizer(rules).ruleAgainst(anna(ACME), "publish", "$tenant:acme/x", QOS))
                 .isEqualTo("stored rules:2: deny both");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"allow both topic=home/%u/#", "deny both topic=secret/#", "allow replay"})
+    void savedRulesDenyTheRestAsOutsideTenants(String text) {
+        String value = StoredRuleText.marked(text);
+        rules.useRows(List.of(row(ACME, value)));
+
+        assertThat(publish(anna(ACME), "home/bert/door")).isNotNull();
+        assertThat(permissions.maySubscribe(anna(ACME), inAcme("home/bert/#"), QOS))
+                .isFalse();
+        assertThat(rules.textOf(ACME, value)).isEqualTo(text);
+        assertThat(EarlierRules.effectOn(ACME, value)).isEqualTo(Effect.NONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            allow both topic=home/%u/#,               DENIES_THE_REST, false, ''
+            allow subscribe topic=a;allow replay,     DENIES_THE_REST, false, ''
+            allow both topic=a;deny both topic=b,     WRITTEN_OUT,     true,  allow both
+            deny purge,                               WRITTEN_OUT,     true,  allow both
+            allow replay;allow partial,               WRITTEN_OUT,     true,  allow both
+            deny subscribe,                           WRITTEN_OUT,     true,  allow publish
+            allow both topic=a;deny both,             NONE,            false, ''
+            allow subscribe topic=$SYS/#;allow both,  NONE,            true,  ''
+            '# none',                                 NONE,            true,  ''
+            """)
+    void ofEarlierRulesOnlyThoseThatDenyNothingChange(String lines, Effect effect, boolean allowsRest, String added) {
+        String value = lines.replace(';', '\n');
+        rules.useRows(List.of(row(ACME, value)));
+        String shown = rules.textOf(ACME, value);
+
+        assertThat(EarlierRules.effectOn(ACME, value)).isEqualTo(effect);
+        assertThat(publish(anna(ACME), "home/bert/door") == null).isEqualTo(allowsRest);
+        assertThat(rules.storedListing(ACME).warnings()).isEmpty();
+        assertThat(shown)
+                .isEqualTo(added.isEmpty() ? value : value + "\n" + StoredRuleText.WRITTEN_OUT + "\n" + added + "\n");
+
+        rules.useRows(List.of(row(ACME, StoredRuleText.marked(shown))));
+        assertThat(publish(anna(ACME), "home/bert/door") == null)
+                .as("saved as shown")
+                .isEqualTo(allowsRest);
     }
 
     @Test

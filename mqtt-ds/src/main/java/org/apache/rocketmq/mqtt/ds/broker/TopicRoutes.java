@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.constant.PermName;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerAdmin.TopicType;
@@ -84,6 +85,19 @@ public final class TopicRoutes {
                             return others;
                         },
                         owner);
+    }
+
+    /** The sorted topics in the namespace of a tenant. Fails with RETRY while the name server knows no topics. */
+    public CompletionStage<List<String>> topicsIn(Tenant tenant) {
+        return topics().thenApply(latest -> {
+            if (latest.isEmpty()) {
+                throw new GatewayException(Category.RETRY, "the name server knows no topics yet");
+            }
+            return listed().stream()
+                    .filter(topic -> topic.startsWith(tenant.name() + NAMESPACE_SEPARATOR))
+                    .sorted()
+                    .toList();
+        });
     }
 
     private void reportNamespaces(Collection<String> topics) {

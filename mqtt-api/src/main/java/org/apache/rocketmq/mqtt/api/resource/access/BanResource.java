@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.http.Scope;
+import org.apache.rocketmq.mqtt.api.http.TypedLogins;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.ServiceIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -41,12 +42,16 @@ public final class BanResource {
     private final Bans bans;
     private final ClientDirectory directory;
     private final Supplier<ConnectedClients> clients;
+    private final TypedLogins logins;
     private final Operation<Who, Enforced> enforce;
+    private final Operation<Who, Presence> find;
 
     /** @param kind empty: disconnect no client */
     record Who(String kind, String who) {}
 
     record Enforced(int disconnected) {}
+
+    record Presence(boolean isConnected) {}
 
     record BanRequest(@Nullable Instant until) {}
 
@@ -64,12 +69,19 @@ public final class BanResource {
             int disconnected,
             List<Unreached> unreached) {}
 
-    public BanResource(Bans bans, ClientDirectory directory, Supplier<ConnectedClients> clients, GatewayCalls calls) {
+    public BanResource(
+            Bans bans,
+            ClientDirectory directory,
+            Supplier<ConnectedClients> clients,
+            TypedLogins logins,
+            GatewayCalls calls) {
         host = calls.host();
         this.bans = bans;
         this.directory = directory;
         this.clients = clients;
+        this.logins = logins;
         this.enforce = calls.define("bans.enforce", Who.class, Enforced.class, this::enforce);
+        this.find = calls.define("bans.find", Who.class, Presence.class, this::findUser);
     }
 
     public List<Route> routes() {
@@ -102,8 +114,30 @@ public final class BanResource {
         return Request.parse("who", request.path("who"), who -> new Ban(known, who), "a " + kind);
     }
 
+    /** Fails for a ban that does not exist, and names the login of a tenant's user. */
     private CompletionStage<Boolean> exists(Ban ban) {
-        return bans.read().thenApply(done -> bans.current().containsKey(ban));
+        return bans.read()
+                .thenCompose(done -> bans.current().containsKey(ban)
+                        ? CompletableFuture.completedStage(true)
+                        : refuseLogin(ban).thenApply(checked -> false));
+    }
+
+    /** A token can give its client any user name, and a name that looks like a login must not protect from a ban. */
+    private CompletionStage<Void> refuseLogin(Ban ban) {
+        if (ban.kind() != Kind.USER || !logins.isLogin(ban.who())) {
+            return CompletableFuture.completedStage(null);
+        }
+        return find.askLiving(new Who(ban.kind().text(), ban.who())).thenAccept(found -> {
+            if (found.answers().stream().noneMatch(Presence::isConnected)) {
+                logins.refuse("who", ban.who());
+            }
+        });
+    }
+
+    private CompletionStage<Presence> findUser(Who user) {
+        return clients.get()
+                .search(new Search(user.who, null), "", 1)
+                .thenApply(found -> new Presence(!found.isEmpty()));
     }
 
     private CompletionStage<ChangedBan> ban(Request request) {

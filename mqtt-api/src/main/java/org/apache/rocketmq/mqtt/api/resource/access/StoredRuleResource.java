@@ -13,16 +13,23 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.TypedLogins;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
+import org.apache.rocketmq.mqtt.common.internal.access.StoredRuleText;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /** The rules in the metadata. They are one text, because their order decides. */
 public record StoredRuleResource(
-        AccessSource source, AccessStore store, AccessBarrier barrier, RulePreviews previews, GatewayCalls calls) {
+        AccessSource source,
+        AccessStore store,
+        AccessBarrier barrier,
+        RulePreviews previews,
+        TypedLogins logins,
+        GatewayCalls calls) {
     private static final int MAX_BYTES = 3 << 20;
     /** The rules of all tenants share the memory of a gateway. */
     private static final int MAX_BYTES_OF_TENANT = 64 << 10;
@@ -41,11 +48,7 @@ public record StoredRuleResource(
 
     public List<Route> routes() {
         return List.of(
-                Route.get(
-                        "/rules/stored",
-                        Role.VIEWER,
-                        request ->
-                                read(request).thenApply(row -> describe(request, row.value(), row.revision(), null))),
+                Route.get("/rules/stored", Role.VIEWER, this::get),
                 Route.post("/rules/preview", Role.ADMIN, this::preview),
                 Route.put("/rules/stored", Role.ADMIN, this::put).withAuditedBody());
     }
@@ -58,6 +61,12 @@ public record StoredRuleResource(
     private CompletionStage<Row> read(Request request) {
         return store.find(AccessStore.RULES, List.of(nameOf(request)))
                 .thenApply(rows -> rows.isEmpty() ? new Row(nameOf(request), "", Edit.ABSENT) : rows.get(0));
+    }
+
+    private CompletionStage<StoredRules> get(Request request) {
+        Tenant tenant = request.scope().tenant();
+        return read(request)
+                .thenApply(row -> describe(request, source.textOfRules(tenant, row.value()), row.revision(), null));
     }
 
     /** The warnings include those about the file, whose rules a stored one can hide. */
@@ -78,7 +87,7 @@ public record StoredRuleResource(
     }
 
     private CompletionStage<?> preview(Request request) {
-        String text = checked(request.body(NewRules.class).text, maxBytes(request));
+        String text = checked(request.body(NewRules.class).text, request);
         return previews.of(request.scope(), text);
     }
 
@@ -102,15 +111,16 @@ public record StoredRuleResource(
 
     private CompletionStage<StoredRules> put(Request request) {
         NewRules wanted = request.body(NewRules.class);
-        String text = checked(wanted.text, maxBytes(request));
+        String text = checked(wanted.text, request);
         if (wanted.revision != null && wanted.revision < 0) {
             throw ApiException.invalid("revision", wanted.revision, "that of GET /rules/stored");
         }
-        Edit edit = new Edit(nameOf(request), text, Objects.requireNonNullElse(wanted.revision, Edit.ANY));
-        CompletionStage<Row> written = write(request, edit, text)
+        String value = StoredRuleText.marked(text);
+        Edit edit = new Edit(nameOf(request), value, Objects.requireNonNullElse(wanted.revision, Edit.ANY));
+        CompletionStage<Row> written = write(request, edit, value)
                 .thenCompose(isDone -> read(request).thenApply(row -> {
                     // The caller must not get the revision of a text that it has not seen.
-                    if (!isDone || !row.value().equals(text)) {
+                    if (!isDone || !row.value().equals(value)) {
                         throw ApiException.conflict("revision: the rules were changed meanwhile (expected: "
                                 + row.revision() + "; read them again)");
                     }
@@ -120,7 +130,8 @@ public record StoredRuleResource(
                 .thenCombine(written, (unreached, row) -> describe(request, null, row.revision(), unreached));
     }
 
-    private String checked(@Nullable String text, int most) {
+    private String checked(@Nullable String text, Request request) {
+        int most = maxBytes(request);
         AccessSource.Rules used = source.rules();
         if (used.kind().equals("plugin")) {
             throw ApiException.conflict(used.name() + " decides instead of rules (expected: no aclClass)");
@@ -139,6 +150,7 @@ public record StoredRuleResource(
         } catch (IllegalArgumentException e) {
             throw new ApiException(ApiException.Code.INVALID_REQUEST, String.valueOf(e.getMessage()), e);
         }
+        logins.refuseInRules(request.scope().tenant(), text);
         return text;
     }
 }

@@ -36,8 +36,13 @@ public record TenantResource(
     private static final String LABEL = "[a-z0-9]([a-z0-9_-]{0,61}[a-z0-9])?";
     private static final Pattern SERVER_NAME = Pattern.compile("(?![0-9.]+$)" + LABEL + "(\\." + LABEL + ")*");
 
-    /** @param serverNames null: as before */
-    record Wanted(@Nullable List<@Nullable String> serverNames) {}
+    /**
+     * @param serverNames null: as before
+     * @param adoptTopics whether a new tenant may have a namespace that was in use before
+     */
+    record Wanted(
+            @Nullable List<@Nullable String> serverNames,
+            @Nullable Boolean adoptTopics) {}
 
     /**
      * @param unreached only after a change
@@ -172,8 +177,28 @@ public record TenantResource(
 
     private CompletionStage<Shown> save(Request request) {
         Tenant tenant = tenantOf(request);
-        List<@Nullable String> given = request.body().length == 0 ? null : request.body(Wanted.class).serverNames;
-        List<String> names = given == null ? null : serverNames(given);
+        Wanted wanted = request.body().length == 0 ? new Wanted(null, null) : request.body(Wanted.class);
+        List<String> names = wanted.serverNames == null ? null : serverNames(wanted.serverNames);
+        return feed.catchUp()
+                .thenCompose(current -> tenants.find(tenant) != null || Boolean.TRUE.equals(wanted.adoptTopics)
+                        ? CompletableFuture.<Void>completedStage(null)
+                        : requireUnusedNamespace(tenant))
+                .thenCompose(checked -> save(tenant, names));
+    }
+
+    /** The devices of a tenant reach all topics of its namespace. */
+    private CompletionStage<Void> requireUnusedNamespace(Tenant tenant) {
+        return tenants.namespaces().earlierUseOf(tenant).thenAccept(use -> {
+            // A simultaneous request may have created the tenant, and its name would then count as used.
+            if (use.isPresent() && tenants.find(tenant) == null) {
+                throw ApiException.conflict("tenant " + tenant + ": " + use.get()
+                        + ". Its devices would reach the topics and services of that namespace (expected: another name,"
+                        + " or mqttctl tenants add " + tenant + " --adoptTopics)");
+            }
+        });
+    }
+
+    private CompletionStage<Shown> save(Tenant tenant, @Nullable List<String> names) {
         return change(tenant, present -> {
             if (present == null && tenants.all().size() >= MAX_TENANTS) {
                 throw ApiException.conflict("tenants: " + MAX_TENANTS + " (expected: fewer)");

@@ -140,13 +140,13 @@ public final class UserResource {
         return stored == null ? users().names().contains(name) : isUser(stored);
     }
 
-    /** A login finds the common list first, so a user {@code TENANT:USER} there would hide that of the tenant. */
+    /** A login finds the common list first, so a user {@code TENANT:USER} there would hide that of the tenant. So would one in the tenant itself. */
     private void refuseIfHiding(String name, @Nullable Row stored) {
-        Tenant tenant = tenants.ofPrefix(name);
+        Tenant tenant = tenants.ofTypedLogin(name);
         if (tenant != null && !exists(name, stored)) {
             throw ApiException.conflict("the name " + name + " is the login of a user of the tenant " + tenant
                     + ". Add that user with: mqttctl --tenant " + tenant + " users add "
-                    + name.substring(tenant.name().length() + 1) + " -");
+                    + Tenant.local(name).substring(tenant.name().length() + 1) + " -");
         }
     }
 

@@ -9,6 +9,7 @@ import { prose } from '../core/prose.js';
 import { hasText, t, word } from '../core/texts.js';
 import { addressOf, commandsFor } from '../parts/commands.js';
 import { copyable } from '../parts/copy.js';
+import { lacksRules, sharingNote } from '../parts/sharing.js';
 import { note } from '../parts/table.js';
 import { unreachedNote } from '../parts/verdict.js';
 
@@ -22,15 +23,20 @@ const LOOPBACK = /^(127\.|[0:]+:1$|localhost$)/;
 /** @type {import('../core/page.js').View} */
 export const connect = {
   title: () => t('nav.connect'),
-  load: (_, signal) => call('endpoints', {}, { signal }),
-  render({ items, unreached }) {
+  async load(_, signal) {
+    const [endpoints, isShared] = await Promise.all([call('endpoints', {}, { signal }), lacksRules(signal)]);
+    return { ...endpoints, isShared };
+  },
+  render({ items, unreached, isShared }) {
     // The gateways of a cluster usually have the same listeners.
     const cards = [...Map.groupBy(items, ({ listener, authentication }) => JSON.stringify([listener, authentication])).values()];
     const hasMqtt = items.some(({ listener }) => !listener.url.startsWith('amqp'));
-    return html`${unreachedNote(unreached)} ${hasMqtt ? choiceForm(items) : html`<p class="empty">${prose(t('connect.none'))}</p>`}
+    return html`${unreachedNote(unreached)} ${sharingNote(isShared && hasLogin(items))} ${hasMqtt ? choiceForm(items) : html`<p class="empty">${prose(t('connect.none'))}</p>`}
     ${cards.map(card)} ${scope.tenant ? nothing : missing(items)}`;
   },
 };
+
+const hasLogin = (items) => items.some(({ authentication }) => authentication[0] !== 'anonymous');
 
 function choiceForm(items) {
   const choose = ({ target }) => {
@@ -40,7 +46,7 @@ function choiceForm(items) {
   const field = (name, label) => html`<label>${label} <input name=${name} .value=${choices[name]} autocomplete="off" spellcheck="false" /></label>`;
   return html`<div class="filters" @input=${choose}>
     ${items.some(({ listener }) => ALL_ADDRESSES.test(listener.url.match(URL_PARTS)[2])) ? field('host', t('connect.host')) : nothing}
-    ${field('client', t('clientId'))} ${items.some(({ authentication }) => authentication[0] !== 'anonymous') ? field('user', t('user')) : nothing}
+    ${field('client', t('clientId'))} ${hasLogin(items) ? field('user', t('user')) : nothing}
     ${field('topic', t('topic'))}
   </div>`;
 }

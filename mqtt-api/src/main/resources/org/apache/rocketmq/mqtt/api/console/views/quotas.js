@@ -40,12 +40,15 @@ export const quotas = {
         ...names(),
         { label: t('quotas.used'), kind: 'number', cell: ({ used }) => (used === undefined ? nothing : number(used)) },
         { label: t('quotas.limit'), kind: 'number', cell: ({ limit }) => (limit === undefined ? t('quotas.unlimited') : number(limit)) },
-        { label: t('actions'), cell: (one) => (one.isOwn && offers('deleteQuota') ? html`<button @click=${() => remove(one)}>${t('quotas.remove')}</button>` : nothing) },
+        { label: t('actions'), cell: (one) => (mayRemove(one) ? html`<button @click=${() => remove(one)}>${t('quotas.remove')}</button>` : nothing) },
       ],
     })}
     ${pager('quotas', params, uses.next)}
   `,
 };
+
+/** Only an admin of the whole cluster changes the limits of a tenant. */
+const mayRemove = ({ user, isOwn }) => isOwn && offers(/^\$tenant(:[\w-]+)?$/.test(user) ? 'limitTenant' : 'deleteQuota');
 
 const nameOf = (user) => (user === '*' ? t('quotas.everyUser') : user === '$tenant' ? t('tenants.whole') : visible(user));
 

@@ -9,17 +9,22 @@ import { go, link } from '../core/route.js';
 import { t } from '../core/texts.js';
 import { confirm } from '../parts/confirm.js';
 import { act } from '../parts/notice.js';
+import { lacksRules, sharingNote } from '../parts/sharing.js';
 import { pager, table } from '../parts/table.js';
 import { problemBox, unreachedNote } from '../parts/verdict.js';
 
 /** @type {import('../core/page.js').View} */
 export const users = {
   title: () => t('nav.users'),
-  load: ({ prefix, after }, signal) => settled(call('users', { prefix, after }, { signal })),
+  async load({ prefix, after }, signal) {
+    const [page, isShared] = await Promise.all([settled(call('users', { prefix, after }, { signal })), lacksRules(signal)]);
+    return { ...page, isShared };
+  },
 
-  render({ problem, items, next, unreached }, params) {
+  render({ problem, items, next, unreached, isShared }, params) {
     if (problem) return problem.status === 409 ? html`<p class="empty">${prose(t(scope.isOwn ? 'users.noFile.tenant' : 'users.noFile'))}</p>` : problemBox(problem);
     return html`
+      ${sharingNote(isShared)}
       <form class="filters" @submit=${save}>
         <label>${t('tokens.name')} <input name="name" required autocomplete="off" /></label>
         <label>${t('users.password')} <input name="password" type="password" required autocomplete="new-password" /></label>

@@ -27,6 +27,9 @@ public interface AccessStore {
     /** Begins the rows of that kind with replaced rules. The time of their end follows, in Unix milliseconds. */
     String FORMER_RULES = "rules/until/";
 
+    /** Begins the rows of that kind with the rules of {@code aclFile}. The time of their first use follows. */
+    String RULES_OF_FILE = "rules/file/";
+
     /** How many replaced texts of rules are kept for a tenant, or of a file. */
     int MAX_FORMER_RULES = 32;
 

@@ -3,11 +3,13 @@ package org.apache.rocketmq.mqtt.common.internal.access;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -26,6 +28,9 @@ public final class TenantNamespaces {
 
     /** Each with a topic of the gateway in that namespace. */
     private final Map<Tenant, String> reserved = new ConcurrentHashMap<>();
+
+    private volatile Function<Tenant, CompletionStage<List<String>>> topicsIn =
+            tenant -> CompletableFuture.completedStage(List.of());
 
     private final @Nullable AccessFeed feed;
     private final @Nullable AccessCopy deleted;
@@ -65,6 +70,22 @@ public final class TenantNamespaces {
     /** The gateway has this topic in the tenant's namespace, so that tenant cannot be created. */
     public void reserve(Tenant tenant, String topic) {
         reserved.merge(tenant, topic, BinaryOperator.minBy(String::compareTo));
+    }
+
+    /** @param lookup finds the sorted RocketMQ topics of a namespace. Without this call, there are none */
+    public void findTopicsWith(Function<Tenant, CompletionStage<List<String>>> lookup) {
+        topicsIn = lookup;
+    }
+
+    /** Why the namespace of a new tenant may belong to others; empty if it is unused. Fails if RocketMQ does not tell. */
+    public CompletionStage<Optional<String>> earlierUseOf(Tenant tenant) {
+        // The services of a deleted tenant may still run, and create their topics again.
+        if (hasEverExisted(tenant)) {
+            return CompletableFuture.completedStage(Optional.of("a deleted tenant had this name"));
+        }
+        return topicsIn.apply(tenant)
+                .thenApply(topics ->
+                        topics.stream().findFirst().map(topic -> "its namespace has topics already, such as " + topic));
     }
 
     /** Why this tenant cannot be created; null if it can. */

@@ -150,13 +150,26 @@ public final class Tenants {
         return find(named) == null ? null : named;
     }
 
-    /** The same, also for a deleted tenant, and with the default one in place of null. */
+    /**
+     * The tenant of a login {@code TENANT:USER} that an operator has typed in place of a user; otherwise null. Within a
+     * tenant, the name of another tenant is ordinary text, so that its operators learn nothing of their neighbours.
+     *
+     * @param qualified with the tenant of the operator's request
+     */
+    public @Nullable Tenant ofTypedLogin(String qualified) {
+        Tenant own = Tenant.of(qualified);
+        Tenant named = ofPrefix(Tenant.local(qualified));
+        return own.isDefault() || own.equals(named) ? named : null;
+    }
+
+    /** Like {@link #ofPrefix}, also for a deleted tenant, and with the default one in place of null. */
     public Tenant everOfPrefix(String user) {
         Tenant named = prefixOf(user);
         return namespaces.hasEverExisted(named) ? named : Tenant.DEFAULT;
     }
 
-    private static Tenant prefixOf(String user) {
+    /** The tenant that a user name would name if that tenant existed; otherwise the default one. */
+    public static Tenant prefixOf(String user) {
         String prefix = user.substring(0, Math.max(user.indexOf(':'), 0));
         return Tenant.fault(prefix) == null ? new Tenant(prefix) : Tenant.DEFAULT;
     }
