@@ -42,7 +42,7 @@ public final class RocketMqStorage implements Storage {
                 devices.receipts().topic(),
                 data.eventStores(),
                 parts.routes(),
-                parts.gateways().nodes().self(),
+                parts.gateways().nodes(),
                 parts.scheduler(),
                 parts.meters());
     }

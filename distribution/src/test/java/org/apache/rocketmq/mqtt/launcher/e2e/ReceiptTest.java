@@ -118,6 +118,9 @@ final class ReceiptTest extends DeviceFixture {
                     .get("message")
                     .getAsString();
             assertThat(results(id, 2)).containsExactly("acknowledged", "acknowledged");
+            assertThat(get("/receipts/" + id).items())
+                    .extracting(receipt -> receipt.get("type").getAsString())
+                    .containsOnly("clientReceipt");
             assertThat(get("/messages/" + id).status()).isEqualTo(200);
         }
     }

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufUtil;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.internal.topic.ExchangeTopics;
+import org.apache.rocketmq.mqtt.common.internal.topic.PublisherNames;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
@@ -71,6 +72,7 @@ final class DeliveredProperties {
         for (UserProperty each : from.userProperties()) {
             if (ShortStrings.fits(each.name())
                     && !Headers.isReserved(each.name())
+                    && (message.publisher() == null || !PublisherNames.includes(each.name()))
                     && !headers.containsKey(each.name())) {
                 add(each.name(), each.value());
             }
@@ -83,6 +85,7 @@ final class DeliveredProperties {
         add(
                 Headers.CLIENT_ID,
                 message.publisher() == null ? null : message.publisher().value());
+        add(Headers.USER, message.user());
         if (message.qos() == Qos.EXACTLY_ONCE) { // the delivery mode tells the other levels
             headers.put(Headers.PUBLISHED_QOS, 2);
         }

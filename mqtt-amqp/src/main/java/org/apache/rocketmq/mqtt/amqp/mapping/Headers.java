@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.queue.RoutedMessage;
 import org.apache.rocketmq.mqtt.common.internal.topic.AmqpProperty;
+import org.apache.rocketmq.mqtt.common.internal.topic.PublisherNames;
 
 /** The headers that have a meaning for the gateway. They never become user properties, or the reverse. */
 final class Headers {
@@ -25,10 +26,11 @@ final class Headers {
     // to consumers; they have no effect if a service copies them into its own message
     static final String TOPIC = RoutedMessage.TOPIC_HEADER;
     static final String CLIENT_ID = RoutedMessage.CLIENT_HEADER;
+    static final String USER = PublisherNames.USER;
     static final String PUBLISHED_QOS = "x-mqtt-publish-qos";
     static final String PUBLISHED_RETAIN = "x-mqtt-publish-retain";
 
-    static final Set<String> OF_DELIVERIES = Set.of(TOPIC, CLIENT_ID, PUBLISHED_QOS, PUBLISHED_RETAIN);
+    static final Set<String> OF_DELIVERIES = Set.of(TOPIC, CLIENT_ID, USER, PUBLISHED_QOS, PUBLISHED_RETAIN);
 
     private static final Set<String> OTHERS =
             Set.of(REPLY_TOPIC, CORRELATION, QOS, RETAIN, AmqpProperty.NAME, AmqpProperty.ROUTING);

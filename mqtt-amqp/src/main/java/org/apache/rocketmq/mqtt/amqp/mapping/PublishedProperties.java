@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.internal.topic.AmqpProperty;
 import org.apache.rocketmq.mqtt.common.internal.topic.ExchangeTopics;
+import org.apache.rocketmq.mqtt.common.internal.topic.PublisherNames;
 import org.apache.rocketmq.mqtt.common.model.MqttText;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -99,7 +100,7 @@ final class PublishedProperties {
         int size = 0;
         for (UserProperty each : users) {
             Object value = headers.get(each.name());
-            if (!HeaderValues.isText(value)) {
+            if (!HeaderValues.isText(value) || PublisherNames.includes(each.name())) {
                 return false;
             }
             size += DeliveredProperties.sizeOf(each.name(), each.value());

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  *     message was not retained before it was stored
  * @param properties properties of MQTT 5.0
  * @param serial set by a store that keeps it with the message; otherwise null
+ * @param user as which the publisher has logged in, without its tenant. Null for anonymous clients and backend services, and in the
+ *     retained copy of a message
  */
 public record Message(
         TopicName topic,
@@ -22,7 +24,24 @@ public record Message(
         @Nullable ClientId publisher,
         long revision,
         PublishProperties properties,
-        @Nullable Serial serial) {
+        @Nullable Serial serial,
+        @Nullable String user) {
+
+    public Message {
+        user = user == null || user.isEmpty() ? null : user;
+    }
+
+    public Message(
+            TopicName topic,
+            Payload payload,
+            Qos qos,
+            boolean retain,
+            @Nullable ClientId publisher,
+            long revision,
+            PublishProperties properties,
+            @Nullable Serial serial) {
+        this(topic, payload, qos, retain, publisher, revision, properties, serial, null);
+    }
 
     public Message(
             TopicName topic,
@@ -45,15 +64,29 @@ public record Message(
     }
 
     public Message withRevision(long newRevision) {
-        return new Message(topic, payload, qos, retain, publisher, newRevision, properties, serial);
+        return new Message(topic, payload, qos, retain, publisher, newRevision, properties, serial, user);
     }
 
     public Message with(PublishProperties changed) {
-        return new Message(topic, payload, qos, retain, publisher, revision, changed, serial);
+        return new Message(topic, payload, qos, retain, publisher, revision, changed, serial, user);
     }
 
     public Message withSerial(Serial given) {
-        return new Message(topic, payload, qos, retain, publisher, revision, properties, given);
+        return new Message(topic, payload, qos, retain, publisher, revision, properties, given, user);
+    }
+
+    /** @param name may have a tenant, as in a login */
+    public Message withUser(@Nullable String name) {
+        return new Message(
+                topic,
+                payload,
+                qos,
+                retain,
+                publisher,
+                revision,
+                properties,
+                serial,
+                name == null ? null : Tenant.local(name));
     }
 
     /** The approximate size in memory, in bytes, which limits message windows. */

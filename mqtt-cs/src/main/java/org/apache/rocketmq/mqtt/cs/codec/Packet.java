@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -108,8 +109,17 @@ public sealed interface Packet {
                     : new Publish(admitted, payload, qos, dup, retain, packetId, properties);
         }
 
-        public Message message(ClientId publisher) {
-            return new Message(topic, payload, qos, retain, publisher, 0, properties);
+        public Message message(Person publisher) {
+            return new Message(
+                    topic,
+                    payload,
+                    qos,
+                    retain,
+                    publisher.client(),
+                    0,
+                    properties,
+                    null,
+                    Tenant.local(publisher.user()));
         }
     }
 

@@ -82,7 +82,7 @@ public final class ReceiptReporter {
     }
 
     private static Message withoutContent(Message message) {
-        return new Message(message.topic(), Payload.EMPTY, message.qos(), false, null)
+        return new Message(message.topic(), Payload.EMPTY, message.qos(), false, message.publisher())
                 .with(PublishProperties.NONE.withReceipt(message.properties().receipt()));
     }
 

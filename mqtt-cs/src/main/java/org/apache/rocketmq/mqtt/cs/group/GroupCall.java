@@ -88,7 +88,7 @@ sealed interface GroupCall {
             long storedAtMillis,
             int returns) {
 
-        static Entry of(GroupMessage message, boolean withContent) {
+        static Entry of(GroupMessage message, @Nullable Message content) {
             Delivery.Queued source = message.source();
             return new Entry(
                     message.group().epoch(),
@@ -97,7 +97,7 @@ sealed interface GroupCall {
                     source.broker(),
                     source.offset(),
                     source.place(),
-                    withContent ? message.content().get() : null,
+                    content,
                     source.queue(),
                     message.isRedelivered(),
                     message.storedAtMillis(),

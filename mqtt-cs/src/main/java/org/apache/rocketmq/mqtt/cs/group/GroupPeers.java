@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.group.request.GroupAnswer;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +109,11 @@ final class GroupPeers {
         }
         all.addAndGet(bytes);
         return true;
+    }
+
+    /** Whether all gateways can read the user of a message in a call. */
+    boolean maySendUsers() {
+        return nodes.allSupport(Feature.FORMAT_7);
     }
 
     void arrived(String node, int bytes) {

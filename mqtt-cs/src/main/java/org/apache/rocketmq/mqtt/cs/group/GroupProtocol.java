@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
 import org.apache.rocketmq.mqtt.common.internal.queue.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueSettings;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.cs.deliver.Kept;
@@ -86,7 +87,7 @@ final class GroupProtocol {
 
     /** The codecs are for the fields that only named queues need. */
     private static Union<GroupCall> calls(Codec<QueueName> queue, Codec<Boolean> flag, Codec<Long> time) {
-        Codec<GroupCall.Entry> entry = entry(queue, flag, time, Codec.implied(0));
+        Codec<GroupCall.Entry> entry = entry(PeerCodecs.MESSAGE, queue, flag, time, Codec.implied(0));
         return new Union<GroupCall>("request")
                 .add(1, GroupCall.Members.class, GROUP, I64, listOf(member(flag, Codec.implied(0))))
                 .add(2, GroupCall.Leave.class, GROUP, I64, FLAG)
@@ -107,31 +108,44 @@ final class GroupProtocol {
     }
 
     private static Codec<GroupCall.Entry> entry(
-            Codec<QueueName> queue, Codec<Boolean> flag, Codec<Long> time, Codec<Integer> returns) {
+            Codec<Message> message,
+            Codec<QueueName> queue,
+            Codec<Boolean> flag,
+            Codec<Long> time,
+            Codec<Integer> returns) {
         return Codec.record(
-                GroupCall.Entry.class,
-                I64,
-                I32,
-                QOS,
-                TEXT,
-                I64,
-                I64,
-                PeerCodecs.MESSAGE.optional(),
-                queue,
-                flag,
-                time,
-                returns);
+                GroupCall.Entry.class, I64, I32, QOS, TEXT, I64, I64, message.optional(), queue, flag, time, returns);
     }
 
-    /** A call with priorities of consumers or counts of returns has a tag of its own. */
+    /** A call with priorities of consumers, counts of returns or users of messages has a tag of its own. */
     private static Codec<GroupCall> callsOfQueues() {
         Codec<QueueName> queue = TEXT.as(QueueName::new, QueueName::value);
         Codec<GroupCall> plain = calls(queue, FLAG, I64).codec();
-        Codec<GroupCall> extended = calls(queue, FLAG, I64)
-                .add(8, GroupCall.Members.class, GROUP, I64, listOf(member(FLAG, I32)))
-                .add(9, GroupCall.Give.class, GROUP, I64, listOf(entry(queue, FLAG, I64, I32)))
+        Codec<GroupCall> extended = extendedCalls(queue).codec();
+        Codec<GroupCall> withUsers = extendedCalls(queue)
+                .add(
+                        10,
+                        GroupCall.Give.class,
+                        GROUP,
+                        I64,
+                        listOf(entry(PeerCodecs.MESSAGE_WITH_USER, queue, FLAG, I64, I32)))
                 .codec();
-        return Codec.of((out, call) -> (isExtended(call) ? extended : plain).write(out, call), extended::read);
+        return Codec.of(
+                (out, call) -> (hasUsers(call) ? withUsers : isExtended(call) ? extended : plain).write(out, call),
+                withUsers::read);
+    }
+
+    private static Union<GroupCall> extendedCalls(Codec<QueueName> queue) {
+        return calls(queue, FLAG, I64)
+                .add(8, GroupCall.Members.class, GROUP, I64, listOf(member(FLAG, I32)))
+                .add(9, GroupCall.Give.class, GROUP, I64, listOf(entry(PeerCodecs.MESSAGE, queue, FLAG, I64, I32)));
+    }
+
+    private static boolean hasUsers(GroupCall call) {
+        return call instanceof GroupCall.Give give
+                && give.entries().stream()
+                        .anyMatch(
+                                each -> each.message() != null && each.message().user() != null);
     }
 
     private static boolean isExtended(GroupCall call) {

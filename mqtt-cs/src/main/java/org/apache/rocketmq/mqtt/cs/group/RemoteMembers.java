@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
@@ -80,11 +81,14 @@ final class RemoteMembers {
         public void take(List<GroupMessage> messages) {
             int contents = 0;
             List<GroupCall.Entry> entries = new ArrayList<>(messages.size());
+            boolean hidesUsers = name.isQueue() && !peers.maySendUsers();
             for (GroupMessage message : messages) {
                 int size = message.content().weight();
                 boolean withContent = peers.maySend(node, size);
                 contents += withContent ? size : 0;
-                entries.add(GroupCall.Entry.of(message, withContent));
+                Message content = withContent ? message.content().get() : null;
+                entries.add(
+                        GroupCall.Entry.of(message, content != null && hidesUsers ? content.withUser(null) : content));
             }
 
             send(new GroupCall.Give(name, known.number(), entries), contents);

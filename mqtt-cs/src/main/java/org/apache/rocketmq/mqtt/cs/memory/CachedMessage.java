@@ -55,7 +55,9 @@ public final class CachedMessage {
                 message.retain(),
                 message.publisher(),
                 message.revision(),
-                message.properties());
+                message.properties(),
+                null,
+                message.user());
     }
 
     /** The message, perhaps without its payload. */

@@ -358,7 +358,7 @@ final class PacketOrder {
 
     private int sizeOf(Packet input) {
         if (input instanceof Packet.Publish publish) {
-            return publish.message(connection.client().id()).weight();
+            return publish.message(connection.client().person()).weight();
         }
         if (input instanceof Packet.Subscribe subscribe) {
             return subscribe.requests().stream()

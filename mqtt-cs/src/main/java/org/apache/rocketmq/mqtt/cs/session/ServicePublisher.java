@@ -73,7 +73,7 @@ final class ServicePublisher {
     }
 
     private void store(long number, Publication publication) {
-        Message message = publication.message;
+        Message message = publication.message.withUser(author.user());
         if (followsDelivery) {
             followsDelivery = false;
             history = history.afterDelivery(true);

@@ -283,7 +283,9 @@ public final class WillPublisher {
         if (fence.isDiscarded(will.claim())) {
             return CompletableFuture.completedStage(true);
         }
-        Message message = will.will().message(will.claim().client(), host.millis());
+        Message message = will.will()
+                .message(will.claim().client(), host.millis())
+                .withUser(will.author() == null ? null : will.author().user());
         return Retry.on(loop, PAUSES)
                 .run(failures -> failures == 0
                         ? storeIfDue(will, origin, message, attempts.apply(0))

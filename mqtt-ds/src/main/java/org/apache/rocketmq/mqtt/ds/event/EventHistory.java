@@ -71,7 +71,7 @@ final class EventHistory implements StoredClientEvents {
             Set<String> ids = new HashSet<>();
             return found.stream()
                     .flatMap(List::stream)
-                    .filter(message -> !ReceiptJson.TYPE.equals(message.getTags()))
+                    .filter(message -> !ReceiptJson.isReceipt(message.getTags()))
                     .map(message -> JsonParser.parseString(new String(message.getBody(), StandardCharsets.UTF_8))
                             .getAsJsonObject())
                     // other clients can have the same key, and an event can be stored twice

@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
 final class ReceiptJson {
     static final String TYPE = "receipt";
 
+    /** The type and the tag in the events topic if a client has asked. A client can choose the reference of a service's order. */
+    static final String TYPE_IF_CLIENT_ASKED = "clientReceipt";
+
+    private static final String ASKING_CLIENT = "askingClient";
+
     /** Stands for the client in the topic of a receipt that names none. */
     private static final ClientId NOBODY = new ClientId("$none");
 
@@ -45,6 +50,10 @@ final class ReceiptJson {
             json.addProperty("reasonCode", outcome.reasonCode());
         }
         json.addProperty("reference", request.reference());
+        json.addProperty("askedBy", about.publisher() == null ? "service" : "client");
+        if (about.publisher() != null) {
+            json.addProperty(ASKING_CLIENT, Tenant.local(about.publisher().value()));
+        }
         json.addProperty("message", request.messageId());
         json.addProperty("topic", Tenant.local(about.topic().value()));
         if (named != null) {
@@ -62,5 +71,14 @@ final class ReceiptJson {
                 Qos.AT_LEAST_ONCE,
                 false,
                 null);
+    }
+
+    static boolean isAskedByClient(JsonObject receipt) {
+        return receipt.has(ASKING_CLIENT);
+    }
+
+    /** @param tag of a message in the events topic */
+    static boolean isReceipt(@Nullable String tag) {
+        return TYPE.equals(tag) || TYPE_IF_CLIENT_ASKED.equals(tag);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.event;
 
+import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -21,7 +22,9 @@ import org.apache.rocketmq.mqtt.common.internal.timetable.TimetableWorker;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -37,17 +40,19 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
     private final Cluster cluster;
     private final EventTopic events;
     private final SystemMessages subscribers;
+    private final Nodes nodes;
 
     public ReceiptPublisher(
             String topic,
             EventPublisher.Stores stores,
             RouteTable routes,
-            String gateway,
+            Nodes nodes,
             Scheduler scheduler,
             Meters meters) {
         this.topic = topic;
+        this.nodes = nodes;
         this.cluster = stores.cluster();
-        this.events = new EventTopic(topic, gateway, stores.topics(), cluster.calls(), scheduler, meters);
+        this.events = new EventTopic(topic, nodes.self(), stores.topics(), cluster.calls(), scheduler, meters);
         this.subscribers = new SystemMessages(routes, stores.queues());
     }
 
@@ -74,8 +79,18 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
     }
 
     private Message eventOf(Entry entry) {
-        byte[] body = entry.message().payload().bytes();
-        return events.message(Tenant.of(entry.message().topic()), ReceiptJson.TYPE, keyOf(messageIdIn(body)), body);
+        JsonObject receipt = parse(entry.message().payload().bytes());
+        // During an upgrade, a gateway of the earlier release may send the webhook. It would drop the type that it does
+        // not know.
+        String type = ReceiptJson.isAskedByClient(receipt) && nodes.allSupport(Feature.FORMAT_7)
+                ? ReceiptJson.TYPE_IF_CLIENT_ASKED
+                : ReceiptJson.TYPE;
+        receipt.addProperty("type", type);
+        return events.message(
+                Tenant.of(entry.message().topic()),
+                type,
+                keyOf(messageIdIn(receipt)),
+                receipt.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     /** Publishes receipts only to MQTT subscribers, which needs no RocketMQ. */
@@ -93,11 +108,13 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
                 entry.mayBeDone());
     }
 
-    private static String messageIdIn(byte[] receipt) {
+    private static JsonObject parse(byte[] receipt) {
         return JsonParser.parseString(new String(receipt, StandardCharsets.UTF_8))
-                .getAsJsonObject()
-                .get("message")
-                .getAsString();
+                .getAsJsonObject();
+    }
+
+    private static String messageIdIn(JsonObject receipt) {
+        return receipt.get("message").getAsString();
     }
 
     /** What the producer of a message knows as its id. */
@@ -118,8 +135,8 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
             return Stages.results(answers)
                     .thenApply(found -> found.stream()
                             .flatMap(List::stream)
-                            .filter(stored -> ReceiptJson.TYPE.equals(stored.getTags())
-                                    && messageId.equals(messageIdIn(stored.getBody())))
+                            .filter(stored -> ReceiptJson.isReceipt(stored.getTags())
+                                    && messageId.equals(messageIdIn(parse(stored.getBody()))))
                             .sorted(Comparator.comparingLong(MessageExt::getStoreTimestamp))
                             .map(stored -> new String(stored.getBody(), StandardCharsets.UTF_8))
                             .distinct()

@@ -31,6 +31,7 @@ public final class CopiedProperties {
             MessageProperties.GATEWAY,
             MessageProperties.STAMPED_KEY,
             MessageProperties.CLIENT_ID,
+            MessageProperties.USER,
             MessageProperties.SERIAL,
             MessageProperties.DISPATCH_LIST,
             MessageProperties.IN_BUCKETS,

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageConst;
+import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -38,8 +39,8 @@ public final class MessageCodec {
     /** UTF-8 bytes. Longer topics are stored in the body: all properties of a message have at most 32,767 bytes. */
     private static final int MAX_TOPIC_PROPERTY = 4_096;
 
-    /** Longer client ids, in characters, are not stored. */
-    private static final int MAX_CLIENT_ID_PROPERTY = 1_024;
+    /** Characters of the client id and the user together. What does not fit is not stored. */
+    private static final int MAX_PUBLISHER = 1_024;
 
     private static final int UNIQUE_KEY_LENGTH = 32;
 
@@ -107,10 +108,7 @@ public final class MessageCodec {
         GatewayStamp.put(properties, uniqueKey);
         if (message.publisher() != null) {
             properties.put(MessageProperties.TAGS, MessageProperties.DEVICE_TAG);
-            String client = Tenant.local(message.publisher().value());
-            if (client.length() <= MAX_CLIENT_ID_PROPERTY) {
-                properties.put(MessageProperties.CLIENT_ID, client);
-            }
+            putPublisher(Tenant.local(message.publisher().value()), message, properties);
         }
         properties.put(MessageProperties.QOS, levelOf(message.qos()));
         properties.put(MessageProperties.RETAIN, Boolean.toString(message.retain()));
@@ -150,6 +148,23 @@ public final class MessageCodec {
         return new Encoded(properties, Payload.of(body));
     }
 
+    private static void putPublisher(String client, Message message, Map<String, String> properties) {
+        if (client.length() <= MAX_PUBLISHER) {
+            properties.put(MessageProperties.CLIENT_ID, client);
+        } else if (message.properties().receipt()
+                != null) { // without a client, it would pass for the request of a service
+            properties.put(MessageProperties.CLIENT_ID, uniqueKeyOf(client));
+        }
+        String user = message.user();
+        // An authenticator may accept any name, and with a separator the name could forge another property.
+        if (user != null
+                && client.length() + user.length() <= MAX_PUBLISHER
+                && user.indexOf(MessageDecoder.NAME_VALUE_SEPARATOR) < 0
+                && user.indexOf(MessageDecoder.PROPERTY_SEPARATOR) < 0) {
+            properties.put(MessageProperties.USER, user);
+        }
+    }
+
     private static String levelOf(Qos qos) {
         return switch (qos) {
             case AT_MOST_ONCE -> "0";
@@ -178,8 +193,12 @@ public final class MessageCodec {
         Payload payload = empty
                 ? Payload.EMPTY
                 : Payload.of(payloadFrom == 0 ? body : Arrays.copyOfRange(body, payloadFrom, body.length));
-        // A request comes from a service, even if it names a client.
-        String client = ReplyAddress.of(stored) == null ? stored.getUserProperty(MessageProperties.CLIENT_ID) : null;
+        PublishProperties properties = propertiesOf(stored, topicLength, fault -> {});
+        // A service that waits for an answer or a receipt may name the client that it asks.
+        boolean isOfService =
+                ReplyAddress.of(stored) != null || (properties.receipt() != null && !isFromGateway(stored));
+        String client = isOfService ? null : stored.getUserProperty(MessageProperties.CLIENT_ID);
+        String user = stored.getUserProperty(MessageProperties.USER);
         return new Message(
                 topic,
                 payload,
@@ -187,8 +206,9 @@ public final class MessageCodec {
                 Boolean.parseBoolean(stored.getUserProperty(MessageProperties.RETAIN)),
                 client == null ? null : validClient(stored, client),
                 revisionOf(stored),
-                propertiesOf(stored, topicLength, fault -> {}),
-                serialOf(stored));
+                properties,
+                serialOf(stored),
+                user != null && isFromGateway(stored) ? user : null);
     }
 
     /** A service's message with copied properties is another message. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.format;
 
+import org.apache.rocketmq.mqtt.common.internal.topic.PublisherNames;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 
 /** Names of the RocketMQ message properties that carry MQTT data. rocketmq-mqtt uses the same names. */
@@ -25,6 +26,9 @@ public final class MessageProperties {
     public static final String QOS = "qosLevel";
 
     public static final String CLIENT_ID = "clientId";
+
+    /** Set by gateways: the user as which the publisher has logged in. */
+    public static final String USER = PublisherNames.USER;
 
     /** RETAIN flag of the PUBLISH packet: true or false. */
     public static final String RETAIN = "retain";

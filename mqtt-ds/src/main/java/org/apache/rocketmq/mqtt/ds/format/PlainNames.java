@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.format;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.common.message.MessageConst;
+import org.apache.rocketmq.mqtt.common.internal.topic.PublisherNames;
 
 /**
  * Decides which user properties of devices also become properties of the RocketMQ message, so that services can filter
@@ -21,7 +22,6 @@ final class PlainNames {
             MessageProperties.TOPIC,
             MessageProperties.QOS,
             MessageProperties.QOS_OF_APSARA,
-            MessageProperties.CLIENT_ID,
             MessageProperties.RETAIN,
             MessageProperties.ATTEMPTS,
             MessageProperties.DEAD_REASON,
@@ -33,6 +33,7 @@ final class PlainNames {
         return SQL_NAME.matcher(name).matches()
                 && !name.startsWith("mqtt")
                 && !OF_GATEWAY.contains(name)
+                && !PublisherNames.includes(name)
                 && !isOfRocketMq(name);
     }
 

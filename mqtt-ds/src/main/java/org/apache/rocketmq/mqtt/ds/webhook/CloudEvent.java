@@ -27,7 +27,6 @@ record CloudEvent(
     static final String CONTENT_TYPE = "application/cloudevents+json; charset=utf-8";
 
     private static final int HASH_DIGITS = 16;
-    private static final String RECEIPT_TYPE = "org.apache.rocketmq.mqtt.receipt.v1";
 
     /**
      * @param stored body of a message in the events topic
@@ -44,8 +43,8 @@ record CloudEvent(
             event.addProperty("id", id);
             event.addProperty("source", "/gateways/" + field(data, "gateway").getAsString());
             String type = field(data, "type").getAsString();
-            boolean isReceipt = type.equals("receipt");
-            event.addProperty("type", isReceipt ? RECEIPT_TYPE : "org.apache.rocketmq.mqtt.client." + type + ".v1");
+            boolean isReceipt = type.equals("receipt") || type.equals("clientReceipt");
+            event.addProperty("type", "org.apache.rocketmq.mqtt." + (isReceipt ? "" : "client.") + type + ".v1");
             event.addProperty(
                     "subject", field(data, isReceipt ? "message" : "client").getAsString());
             event.addProperty("time", field(data, "time").getAsString());

@@ -144,6 +144,9 @@ record MessageEvents(String forward) {
         if (message.publisher() != null) {
             all.put("mqttclient", plain(message.publisher().value()));
         }
+        if (message.user() != null) {
+            all.put("mqttusername", plain(message.user()));
+        }
         all.put("mqttqos", message.qos().level());
         all.put("mqttretain", message.retain());
         PublishProperties properties = message.properties();

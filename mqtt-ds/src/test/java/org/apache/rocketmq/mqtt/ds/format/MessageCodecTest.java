@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
@@ -12,9 +13,15 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class MessageCodecTest {
 
@@ -26,6 +33,57 @@ final class MessageCodecTest {
         assertThat(roundTrip(message).qos()).isEqualTo(Qos.EXACTLY_ONCE);
         assertThat(roundTrip(message).publisher()).isEqualTo(new ClientId("device"));
         assertThat(roundTrip(message).retain()).isTrue();
+    }
+
+    @Test
+    void keepsTheUserWithoutItsTenant() {
+        Message message = message("a", Payload.EMPTY, Qos.AT_MOST_ONCE);
+
+        assertThat(roundTrip(message.withUser(new Tenant("acme").qualify("anna")))
+                        .user())
+                .isEqualTo("anna");
+        assertThat(roundTrip(message.withUser("")).user()).isNull();
+    }
+
+    @Test
+    void theNameOfAUserCannotForgeAProperty() {
+        Message read = roundTrip(message("a", Payload.EMPTY, Qos.AT_MOST_ONCE).withUser("a\u0002clientId\u0001other"));
+
+        assertThat(read.publisher()).isEqualTo(new ClientId("device"));
+        assertThat(read.user()).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mqttUsername", "MqttUsername", "username", "userName", "user", "clientid", "client_id"})
+    void noUserPropertyPassesForTheUserOrTheClient(String name) {
+        Message message = message("a", Payload.EMPTY, Qos.AT_MOST_ONCE)
+                .with(PublishProperties.NONE.withUserProperties(List.of(new UserProperty(name, "root"))));
+
+        assertThat(MessageCodec.encode(message, "1").properties()).doesNotContainKey(name);
+        assertThat(roundTrip(message).user()).isNull();
+        assertThat(roundTrip(message).properties()).isEqualTo(message.properties());
+    }
+
+    @Test
+    void aServiceThatNamesAClientStillAsksForItsReceiptAsAService() {
+        MessageExt stored =
+                stored("parent", "open", Map.of("clientId", "lock", "mqttUsername", "anna", "mqttReceipt", "order 7"));
+        stored.setMsgId("1");
+
+        Message read = decoded(stored);
+
+        assertThat(read.properties().receipt()).isNotNull();
+        assertThat(read.publisher()).isNull();
+        assertThat(read.user()).isNull();
+    }
+
+    @Test
+    void aClientWithALongIdDoesNotAskForAReceiptAsAService() {
+        Message message = new Message(
+                        new TopicName("a"), Payload.EMPTY, Qos.AT_LEAST_ONCE, false, new ClientId("c".repeat(1_025)))
+                .with(PublishProperties.NONE.withReceipt(new ReceiptRequest("parent.1", "order 7")));
+
+        assertThat(roundTrip(message).publisher()).isNotNull();
     }
 
     @Test

@@ -51,6 +51,17 @@ final class MessageEventsTest {
     }
 
     @Test
+    void namesTheUserOfThePublisher() {
+        Message message = new Message(new TopicName("a"), Payload.EMPTY, Qos.AT_LEAST_ONCE, false, new ClientId("c"))
+                .withUser("anna");
+
+        assertThat(new MessageEvents("f")
+                        .binary(new ForwardTarget.Item(message, "b", 7, 1_000))
+                        .headers())
+                .containsEntry("ce-mqttusername", "anna");
+    }
+
+    @Test
     void writesJsonAsData() {
         assertThat(eventOf(Payload.ofUtf8("{\"t\": 21.5}"), null)).isEqualTo(JsonParser.parseString("""
                 {"specversion":"1.0","id":"b-7","source":"/forwards/f","type":"org.apache.rocketmq.mqtt.message.v1",

@@ -21,6 +21,8 @@ import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class WebhookTest {
 
@@ -106,15 +108,16 @@ final class WebhookTest {
         assertThat(receiver.received().get(1).body()).doesNotContain("tenant");
     }
 
-    @Test
-    void sendsReceipts() {
+    @ParameterizedTest
+    @ValueSource(strings = {"receipt", "clientReceipt"})
+    void sendsReceipts(String type) {
         String receipt = """
-                {"id":"t.1-a","type":"receipt","result":"expired","message":"t.1","topic":"t/x","time":"2026-12-23T23:31:22Z","gateway":"one"}""";
+                {"id":"t.1-a","type":"%s","result":"expired","message":"t.1","topic":"t/x","time":"2026-12-23T23:31:22Z","gateway":"one"}""".formatted(type);
         assertThat(send(receipt)).succeedsWithin(Duration.ofSeconds(30));
 
         JsonObject event =
                 JsonParser.parseString(receiver.received().get(0).body()).getAsJsonObject();
-        assertThat(event.get("type").getAsString()).isEqualTo("org.apache.rocketmq.mqtt.receipt.v1");
+        assertThat(event.get("type").getAsString()).isEqualTo("org.apache.rocketmq.mqtt." + type + ".v1");
         assertThat(event.get("data")).isEqualTo(JsonParser.parseString(receipt));
     }
 

@@ -410,7 +410,16 @@ public final class MetaCodec {
 
     private static Codec<Message> message(Codec<Long> revision, Codec<PublishProperties> properties) {
         return record(
-                Message.class, TOPIC, PAYLOAD, QOS, FLAG, CLIENT.optional(), revision, properties, Codec.implied(null));
+                Message.class,
+                TOPIC,
+                PAYLOAD,
+                QOS,
+                FLAG,
+                CLIENT.optional(),
+                revision,
+                properties,
+                Codec.implied(null),
+                Codec.implied(null));
     }
 
     private static Codec<Message> withoutRevision(Codec<PublishProperties> properties) {

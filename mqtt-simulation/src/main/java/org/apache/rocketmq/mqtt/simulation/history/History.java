@@ -134,7 +134,7 @@ public final class History {
             find(body).ifPresent(message -> message.hasDeadLetter = true);
             findJob(body).ifPresent(job -> job.buried = true);
         }
-        if ("receipt".equals(properties.get("TAGS"))) {
+        if (List.of("receipt", "clientReceipt").contains(properties.getOrDefault("TAGS", ""))) {
             String json = new String(body, StandardCharsets.UTF_8);
             messages.get(Integer.parseInt(field(json, "reference")) - firstNumber)
                     .receipts

@@ -124,6 +124,7 @@ public record DeadLetterResource(ClientResource clients, StoredQueues stored, Re
     /** Only deliveries of QoS 1 become dead letters, also those of messages that were published with QoS 2. */
     private static Message atLeastOnce(Message message) {
         return new Message(message.topic(), message.payload(), Qos.AT_LEAST_ONCE, false, message.publisher())
-                .with(message.properties());
+                .with(message.properties())
+                .withUser(message.user());
     }
 }

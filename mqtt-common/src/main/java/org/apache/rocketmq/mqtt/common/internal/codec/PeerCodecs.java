@@ -43,17 +43,10 @@ public final class PeerCodecs {
     /** Added if the last user property is the {@link ReceiptRequest}. */
     private static final int WITH_RECEIPT = 4;
 
-    /** A message without its revision and its serial. */
-    public static final Codec<Message> MESSAGE = Codec.record(
-            Message.class,
-            TOPIC,
-            PAYLOAD,
-            QOS,
-            Codec.FLAG,
-            TEXT.as(ClientId::new, ClientId::value).optional(),
-            Codec.implied(0L),
-            Codec.of(PeerCodecs::writeProperties, PeerCodecs::readProperties),
-            Codec.implied(null));
+    /** A message without its revision, its serial and its user. */
+    public static final Codec<Message> MESSAGE = message(Codec.implied(null));
+
+    public static final Codec<Message> MESSAGE_WITH_USER = message(TEXT.optional());
 
     /** The metadata stores this format too. */
     public static final Codec<Person> PERSON = Codec.record(
@@ -68,6 +61,20 @@ public final class PeerCodecs {
 
     public static <T> Codec<List<T>> listOf(Codec<T> values) {
         return values.list(Codec.I32);
+    }
+
+    private static Codec<Message> message(Codec<String> user) {
+        return Codec.record(
+                Message.class,
+                TOPIC,
+                PAYLOAD,
+                QOS,
+                Codec.FLAG,
+                TEXT.as(ClientId::new, ClientId::value).optional(),
+                Codec.implied(0L),
+                Codec.of(PeerCodecs::writeProperties, PeerCodecs::readProperties),
+                Codec.implied(null),
+                user);
     }
 
     private static Codec<PublishProperties> properties(boolean hasFormat0) {

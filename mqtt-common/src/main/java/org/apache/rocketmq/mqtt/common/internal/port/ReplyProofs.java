@@ -121,7 +121,8 @@ public final class ReplyProofs {
                                 answer.qos(),
                                 answer.retain(),
                                 answer.publisher())
-                        .with(answer.properties());
+                        .with(answer.properties())
+                        .withUser(answer.user());
     }
 
     /** Where the last level begins; -1 unless it has the form of a proof. */

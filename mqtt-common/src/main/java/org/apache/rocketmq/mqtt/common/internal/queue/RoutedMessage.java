@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.topic.AmqpProperty;
 import org.apache.rocketmq.mqtt.common.internal.topic.ExchangeTopics;
+import org.apache.rocketmq.mqtt.common.internal.topic.PublisherNames;
 import org.apache.rocketmq.mqtt.common.internal.topic.TenantMessages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -77,8 +78,18 @@ public final class RoutedMessage {
             return message.publisher() == null
                     ? null
                     : TEXT + message.publisher().value();
+        } else if (isOfDevices() && name.equals(PublisherNames.USER)) {
+            return message.user() == null ? null : TEXT + message.user();
+        } else if (PublisherNames.includes(name) && isOfMqttClient()) {
+            return null;
         }
         String text = AmqpProperty.valueIn(message.properties().userProperties(), name);
         return note.headers().getOrDefault(name, text == null ? null : TEXT + text);
+    }
+
+    /** A message of AMQP with a header among the {@link PublisherNames} always has the property. */
+    private boolean isOfMqttClient() {
+        return message.publisher() != null
+                && AmqpProperty.valueIn(message.properties().userProperties()) == null;
     }
 }

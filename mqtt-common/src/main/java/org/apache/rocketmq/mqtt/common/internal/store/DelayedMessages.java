@@ -88,8 +88,10 @@ public record DelayedMessages(
 
     /** A second attempt is retained by its time, so that it does not replace a later message. */
     private CompletionStage<Void> publish(Entry entry, BooleanSupplier sure) {
+        // The author of a message without a client is a caller of the REST API.
+        Person publisher = entry.message().publisher() == null ? null : entry.author();
         return store.store(
-                entry.message(),
+                publisher == null ? entry.message() : entry.message().withUser(publisher.user()),
                 new Origin.Backend(entry.dueAtMillis(), entry.mayBeDone()),
                 new LeasedAttempt(entry.key(), entry.mayBeDone(), pauses.now(), sure));
     }

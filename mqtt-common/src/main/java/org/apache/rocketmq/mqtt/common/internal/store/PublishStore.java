@@ -404,6 +404,7 @@ public final class PublishStore {
             return GatewayException.of(fault).category() == Category.REFUSED
                     ? new Message(message.topic(), message.payload(), message.qos(), false, message.publisher())
                             .with(message.properties())
+                            .withUser(message.user())
                     : null;
         }
         boolean comesAgain = origin instanceof Origin.Backend || message.qos() != Qos.AT_MOST_ONCE;

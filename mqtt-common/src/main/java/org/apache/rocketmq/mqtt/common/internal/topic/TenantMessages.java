@@ -43,6 +43,8 @@ public final class TenantMessages {
                 message.retain(),
                 publisher,
                 message.revision(),
-                message.properties());
+                message.properties(),
+                null,
+                message.user());
     }
 }

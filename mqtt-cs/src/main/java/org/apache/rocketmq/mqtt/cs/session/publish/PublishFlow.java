@@ -382,8 +382,7 @@ public final class PublishFlow {
             if (publish.qos() == Qos.EXACTLY_ONCE || !wouldAccept(publish)) {
                 return;
             }
-            Retaining retained =
-                    store.retainAhead(publish.message(person.client()), origin, () -> hasJustLeft(publish.qos()));
+            Retaining retained = store.retainAhead(publish.message(person), origin, () -> hasJustLeft(publish.qos()));
             if (retained != null) {
                 retainedAhead.put(publish, retained);
             }
@@ -643,7 +642,7 @@ public final class PublishFlow {
             hasDropped = true;
             return;
         }
-        Message message = publish.message(connection.client().id());
+        Message message = publish.message(person());
         int size = message.weight();
         requests.add(size);
         permit.messageAdded();
