@@ -19,7 +19,9 @@ final class EmqxRuleSteps {
         IMPORTED.matcher(storedRules)
                 .results()
                 .filter(section -> WILDCARD_DENIAL.matcher(section.group(2)).find())
-                .forEach(section -> steps.add("the rules imported from " + section.group(1)
+                .map(section -> section.group(1))
+                .distinct()
+                .forEach(file -> steps.add("the rules imported from " + file
                         + " have a deny that misses the topics which begin with $. If they come from EMQX, import them"
                         + " again after the upgrade"));
         if (settings.effective().entries().stream()

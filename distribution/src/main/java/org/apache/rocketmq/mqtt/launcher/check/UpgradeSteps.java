@@ -48,6 +48,8 @@ record UpgradeSteps(Settings settings, StoredSite site, boolean hasOwnFiles) {
         steps.addAll(site.rules().stepsOfTenants());
         steps.addAll(new LoginSteps(settings.access()).steps());
         steps.addAll(new RevocationSteps(settings).steps());
+        steps.addAll(EmqxRuleSteps.of(
+                settings, String.join("\n", site.rules().byTenant().values())));
         site.legacyForwards().stream().map(UpgradeSteps::ofForward).forEach(steps::add);
         return steps;
     }
