@@ -352,6 +352,8 @@ prepare() {
         echo $$ >"$lock"
     fi
     trap 'rm -f "$lock"' EXIT
+    # Java closes its folders to other users. It cannot close a mounted folder that belongs to another user, so new files are closed too.
+    umask o=
 }
 
 # Waits for the embedded RocketMQ in STARTED. It starts at the same time as the gateway, which connects as soon as it can. If the gateway has ended, for

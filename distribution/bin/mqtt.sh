@@ -93,6 +93,9 @@ start_embedded() {
     use_embedded
     if ! running embedded; then
         [ -d "$INSTALL/lib-embedded" ] || die "--embedded: $INSTALL/lib-embedded is missing (expected: the full distribution)"
+        mkdir -p "$EMBEDDED_DATA" || die "cannot write to $DATA"
+        # The messages are for this user alone. The mode of a mounted folder may be fixed.
+        chmod go= "$EMBEDDED_DATA" 2>/dev/null || find "$EMBEDDED_DATA/." ! -name . -prune ! -type l -user "$(id -u)" -exec chmod go= {} +
         launch embedded "$INSTALL/lib-embedded/*" \
             "$ACCESS_OPTIONS $(common_options embedded) ${MQTT_EMBEDDED_JAVA_OPTS:--Xms512m -Xmx512m}" \
             -Dlogback.configurationFile="$(conf_file logback-embedded.xml)" \

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
@@ -130,6 +131,22 @@ final class RunningScriptTest {
         assertThat(gateway.info().commandLine())
                 .hasValueSatisfying(
                         line -> assertThat(line).contains("mqtt.role=gateway").doesNotContain(TOKEN));
+    }
+
+    @Test
+    void otherUsersOfTheHostReadNeitherDataNorLogs() throws IOException {
+        for (String data : List.of("data/meta", "data/node")) {
+            assertThat(modeOf(data)).as(data).isEqualTo("rwx------");
+        }
+        for (String path : List.of("logs", "logs/gateway.log", "logs/gateway.out", "data/meta/raft")) {
+            assertThat(modeOf(path)).as(path).endsWith("---");
+        }
+        assertThat(modeOf("run/gateway.ready")).endsWith("r--");
+    }
+
+    private static String modeOf(String path) throws IOException {
+        return PosixFilePermissions.toString(
+                Files.getPosixFilePermissions(installed.home().resolve(path)));
     }
 
     @Test
