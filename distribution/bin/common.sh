@@ -501,7 +501,10 @@ run_command() {
     shift
     case $COMMAND in
         backup) run_tool BackupMain "$@" ;;
-        restore) run_tool RestoreMain "$@" ;;
+        restore) # It opens copies of the metadata, which needs more than the heap of other commands.
+            run_java "$INSTALL/lib/*" -Xmx4g -Dlogback.configurationFile=logback-check.xml \
+                org.apache.rocketmq.mqtt.launcher.RestoreMain --conf "$CONF" --home "$HOME_DIR" "$@"
+            ;;
         start | stop | status | ready | archive | restart | help | --help | -h) ;;
         *) complain "$COMMAND is not a command"; usage >&2; exit 64 ;;
     esac

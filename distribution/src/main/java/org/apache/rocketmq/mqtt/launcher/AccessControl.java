@@ -46,6 +46,7 @@ final class AccessControl {
 
     /** Returns when all followers of the feed have their rows. @throws StartException if the metadata does not answer */
     static void load(AccessFeed feed, Settings settings, Host host) {
+        RemovalsAtStart.ofGateway(settings.metadata(), feed.store(), host);
         Launch.step("users, rules and tokens");
         long deadline = host.nanos() + settings.metadata().patience().toNanos();
         while (true) {

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
 import org.apache.rocketmq.mqtt.launcher.config.MemberSettings;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
@@ -32,6 +33,7 @@ public final class MetaMain implements Launch.Part {
     private final PrometheusMeters meters;
     private final LocalMember member;
     private final AdminServer admin;
+    private final ThreadScheduler removals;
 
     private MetaMain(MemberSettings settings, LocalMember member, PrometheusMeters meters) {
         this.settings = settings;
@@ -44,6 +46,7 @@ public final class MetaMain implements Launch.Part {
                 new AdminServer.Pages(
                         meters::scrape, member::readiness, () -> "version " + Version.text() + "\n" + member.status()),
                 meters);
+        this.removals = RemovalsAtStart.ofMember(settings.member(), Host.system());
     }
 
     /**
@@ -86,6 +89,7 @@ public final class MetaMain implements Launch.Part {
 
     @Override
     public void close() {
+        removals.close();
         admin.close();
         member.close();
         meters.close();

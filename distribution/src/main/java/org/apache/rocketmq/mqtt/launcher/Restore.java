@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
@@ -30,12 +31,13 @@ import org.apache.rocketmq.mqtt.launcher.config.HomeFiles;
 import org.apache.rocketmq.mqtt.launcher.process.DataFolder;
 import org.apache.rocketmq.mqtt.launcher.process.Folders;
 import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
 
 /**
  * Restores a {@link Backup} while no process uses the data. It checks the whole backup before the first change, and
  * deletes nothing: what it replaces gets a name with {@link #REPLACED}. New files belong to the owner of the home
- * folder, and only this user can read them.
+ * folder, and only this user can read them. It notes the removals since the backup for the first start.
  */
 final class Restore {
 
@@ -46,16 +48,17 @@ final class Restore {
     private final UserPrincipal owner;
     private final String suffix = REPLACED + "-" + Instant.now().toString().replace(":", "");
     private final List<String> report = new ArrayList<>();
+    private final RemovalsAtRestore removals = new RemovalsAtRestore(report);
 
     private Restore(ZipFile zip, Path home) throws IOException {
         this.zip = zip;
-        this.home = home.toAbsolutePath();
+        this.home = home.toAbsolutePath().normalize();
         this.owner = Files.getOwner(this.home);
     }
 
     /**
      * @param metadataOnly whether to keep everything else, as for the backup of another member
-     * @return a line for each change
+     * @return lines for the operator
      */
     static List<String> run(Path file, Folders folders, Map<String, String> environment, boolean metadataOnly)
             throws IOException {
@@ -152,6 +155,13 @@ final class Restore {
                 if (named.isOfNodes()) { // all nodes may get this backup, and need different names
                     files.remove(node.path().resolve("name"));
                 }
+                if (isThisInstallation(node.path())) {
+                    compareIfChanged(named.files().get("usersFile"), files, removals::compareUsers);
+                    compareIfChanged(named.files().get("apiTokensFile"), files, removals::compareTokens);
+                }
+                if (meta == null) {
+                    removals.noteForFiles(node.path(), this::giveToOwner);
+                }
             }
             if (meta != null) {
                 replaceMetadata(meta.path());
@@ -159,6 +169,35 @@ final class Restore {
             for (Map.Entry<Path, ZipEntry> each : files.entrySet()) {
                 replaceFile(each.getValue(), each.getKey());
             }
+        }
+    }
+
+    /** In another installation, a missing line does not mean that it was removed. Each gateway has its own token. */
+    private boolean isThisInstallation(Path nodeFolder) throws IOException {
+        ZipEntry token = zip.getEntry(Backup.NODE + "admin-token");
+        return token != null && hasContent(nodeFolder.resolve("admin-token"), token);
+    }
+
+    /** A file from before the backup lacks the lines that were added later. A file without a byte is damaged. */
+    private void compareIfChanged(@Nullable Path file, Map<Path, ZipEntry> files, BiConsumer<Path, byte[]> comparison)
+            throws IOException {
+        ZipEntry entry = file == null ? null : files.get(file);
+        if (file != null
+                && entry != null
+                && Files.exists(file)
+                && Files.size(file) > 0
+                && Files.getLastModifiedTime(file).compareTo(entry.getLastModifiedTime()) > 0) {
+            comparison.accept(file, contentOf(entry));
+        }
+    }
+
+    private boolean hasContent(Path file, ZipEntry entry) throws IOException {
+        return Files.exists(file) && Arrays.equals(contentOf(entry), Files.readAllBytes(file));
+    }
+
+    private byte[] contentOf(ZipEntry entry) throws IOException {
+        try (InputStream content = zip.getInputStream(entry)) {
+            return content.readAllBytes();
         }
     }
 
@@ -178,6 +217,7 @@ final class Restore {
         if (free < bytes) {
             throw new IOException(folder + ": " + free + " bytes are free (expected: more than " + bytes + ")");
         }
+        removals.noteForMetadata(folder, this::writeMetadata, this::giveToOwner);
         Path replaced = folder.resolve(suffix);
         try (Stream<Path> present = Files.list(folder)) {
             for (Path old : present.filter(MemberFiles::isOwn).toList()) {
@@ -185,32 +225,35 @@ final class Restore {
                 Files.move(old, replaced.resolve(old.getFileName()));
             }
         }
+        writeMetadata(folder);
+        giveToOwner(Files.createFile(folder.resolve(MemberFiles.RESTORED)));
+        restored(folder, replaced);
+    }
+
+    private void writeMetadata(Path folder) throws IOException {
         for (Map.Entry<String, ZipEntry> each : entries(Backup.META).entrySet()) {
             write(each.getValue(), folder.resolve(each.getKey()));
         }
-        giveToOwner(Files.createFile(folder.resolve(MemberFiles.RESTORED)));
-        restored(folder, replaced);
     }
 
     /** Leaves an equal file alone, which may be in a folder that cannot be written. */
     private void replaceFile(ZipEntry entry, Path target) throws IOException {
         Path replaced = target.resolveSibling(target.getFileName() + "." + suffix);
-        if (Files.exists(target)) {
-            try (InputStream content = zip.getInputStream(entry)) {
-                if (Arrays.equals(content.readAllBytes(), Files.readAllBytes(target))) {
-                    return;
-                }
-            }
+        if (hasContent(target, entry)) {
+            return;
         }
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             Files.move(target, replaced);
         }
         write(entry, target);
+        // The restore of a younger backup must not take the lines that this file lacks for removed.
+        Files.setLastModifiedTime(target, entry.getLastModifiedTime());
         restored(target, replaced);
     }
 
     private void restored(Path target, Path replaced) {
-        report.add(target + (Files.exists(replaced) ? " (replaced: " + replaced.getFileName() + ")" : ""));
+        report.add(
+                "restored " + target + (Files.exists(replaced) ? " (replaced: " + replaced.getFileName() + ")" : ""));
     }
 
     private void write(ZipEntry entry, Path target) throws IOException {

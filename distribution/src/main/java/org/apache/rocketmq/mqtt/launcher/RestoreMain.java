@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.apache.rocketmq.mqtt.launcher.process.Commands;
 import org.apache.rocketmq.mqtt.launcher.process.Folders;
+import org.apache.rocketmq.mqtt.meta.member.RaftExits;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,13 +26,13 @@ final class RestoreMain implements Callable<Integer> {
     Path file = Path.of("");
 
     public static void main(String[] args) {
+        RaftExits.disable(); // the metadata that it reads may be damaged
         Commands.exit(new RestoreMain(), args);
     }
 
     @Override
     public Integer call() throws IOException {
-        Restore.run(file, folders, System.getenv(), metadataOnly)
-                .forEach(line -> System.out.println("restored " + line));
+        Restore.run(file, folders, System.getenv(), metadataOnly).forEach(System.out::println);
         System.out.println(
                 "RocketMQ topics that are younger than the backup may be closed to devices now. After the start, open each with: mqttctl topics open NAME");
         System.out.println(

@@ -135,7 +135,7 @@ public final class Tokens {
             String now = read();
             if (!now.equals(content)) {
                 content = now;
-                use(now.lines().toList());
+                byHash = parse(now.lines().toList());
                 LOG.info("file={} {} tokens", file, byHash.size());
             }
         } catch (IOException | IllegalArgumentException e) {
@@ -148,7 +148,12 @@ public final class Tokens {
         return Files.exists(file) ? FileText.ofAscii(Files.readAllBytes(file)) : "";
     }
 
-    private void use(List<String> lines) {
+    /** @throws IllegalArgumentException with the number of a line that is not valid */
+    public static Collection<Token> inFile(byte[] content) {
+        return parse(FileText.ofAscii(content).lines().toList()).values();
+    }
+
+    private static Map<String, Token> parse(List<String> lines) {
         Map<String, Token> read = new HashMap<>();
         for (int i = 0; i < lines.size(); i++) {
             try {
@@ -157,7 +162,7 @@ public final class Tokens {
                 throw new IllegalArgumentException("line " + (i + 1) + ": " + e.getMessage(), e);
             }
         }
-        byHash = Map.copyOf(read);
+        return Map.copyOf(read);
     }
 
     /** Returns nothing for a line with only blanks or a comment. */

@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 
-/** Reads the metadata of a single gateway, which has no port for it and may be running. */
+/** Reads the metadata in a folder through a member without a port. The owner of the folder may be running. */
 public final class MemberCopy {
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -32,7 +32,13 @@ public final class MemberCopy {
                 Files.copy(file.getValue(), target);
             }
         }
-        MetaMember member = new MetaMember(MetaSettings.alone(copy).with(original.timing()), host);
+        return startIn(MetaSettings.alone(copy).with(original.timing()), host);
+    }
+
+    /** Starts a member alone on copied files, which may be those of a member of a group. */
+    public static MetaMember startIn(MetaSettings alone, Host host) throws IOException, InterruptedException {
+        Files.createFile(Files.createDirectories(alone.directory()).resolve(MemberFiles.RESTORED));
+        MetaMember member = new MetaMember(alone, host);
         try {
             member.start(PATIENCE);
             return member;

@@ -36,8 +36,10 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.util.IOUtils;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Entry;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.command.Reply;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -218,6 +220,12 @@ public final class PartitionAdminClient {
         RaftClientReply reply =
                 send(address, partition, RaftClientRequest.staleReadRequestType(RaftMembers.ANY_INDEX), request);
         return MetaCodec.ANSWER.decode(reply.getMessage().getContent().asReadOnlyByteBuffer());
+    }
+
+    Reply write(String leader, RaftGroupId partition, Entry entry) throws IOException {
+        RaftClientReply reply =
+                send(leader, partition, RaftClientRequest.writeRequestType(), MetaCodec.ENTRY.encode(entry));
+        return MetaCodec.REPLY.decode(reply.getMessage().getContent().asReadOnlyByteBuffer());
     }
 
     /** Makes all members take a checksum, and returns its log index. */

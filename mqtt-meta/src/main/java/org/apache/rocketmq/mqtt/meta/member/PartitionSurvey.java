@@ -13,7 +13,9 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Entry;
 import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.command.Reply;
 import org.apache.rocketmq.mqtt.meta.member.PartitionAdminClient.PartitionInfo;
 import org.jspecify.annotations.Nullable;
 
@@ -88,10 +90,24 @@ public final class PartitionSurvey {
      * @throws IOException if there is no answer
      */
     public Answer askLeader(Result result, Query query) throws IOException {
-        PartitionInfo partition = result.partitions().values().stream()
+        PartitionInfo partition = withLeader(result);
+        return partitionAdmin.query(partition.leader(), partition.id(), query);
+    }
+
+    /**
+     * Has the leader that a result names apply an entry, without joining.
+     *
+     * @throws IOException if there is no answer; the entry may still be applied
+     */
+    public Reply writeAtLeader(Result result, Entry entry) throws IOException {
+        PartitionInfo partition = withLeader(result);
+        return partitionAdmin.write(partition.leader(), partition.id(), entry);
+    }
+
+    private PartitionInfo withLeader(Result result) throws IOException {
+        return result.partitions().values().stream()
                 .filter(each -> !each.leader().isEmpty())
                 .findFirst()
                 .orElseThrow(() -> new IOException("the members " + String.join(",", addresses) + " have no leader"));
-        return partitionAdmin.query(partition.leader(), partition.id(), query);
     }
 }
