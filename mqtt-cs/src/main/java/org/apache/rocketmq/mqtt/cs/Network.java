@@ -19,6 +19,14 @@ public interface Network {
 
     ServerChannel newServerSocket();
 
+    /**
+     * Whether the bytes stay in this process, as in a simulation. Links between gateways and from fronts then have no TLS,
+     * because the JDK takes the clock and the random numbers for TLS from the real host.
+     */
+    default boolean isInMemory() {
+        return false;
+    }
+
     /** Several of these can bind one port; the kernel divides the senders among them. */
     default Channel newSharedUdpSocket() {
         throw new UnsupportedOperationException(this + " has no UDP");

@@ -28,7 +28,6 @@ public record FrontProcessSettings(
         SecretFiles.check(checked, Settings.privateKeys(listeners));
         String name = checked.get(FrontKeys.NAME);
         checked.finish();
-        warnOfPlainLinks(checked, listeners, gateways);
         Settings.hostWarnings(checked, environment).forEach(checked::warn);
         return new FrontProcessSettings(
                 name,
@@ -50,15 +49,5 @@ public record FrontProcessSettings(
                         HostAndPort.parse(text).filter(at -> at.port() > 0).isEmpty())
                 .forEach(text -> checked.fault(FrontKeys.GATEWAYS, text, expected));
         return gateways;
-    }
-
-    private static void warnOfPlainLinks(Validation checked, List<Listener> listeners, List<String> gateways) {
-        if (!checked.get(FrontKeys.TLS)
-                && listeners.stream().anyMatch(each -> each.tls() != null)
-                && !gateways.stream().allMatch(each -> each.matches("(localhost|127\\.[0-9.]+|\\[::1]):[0-9]+"))) {
-            checked.warn(checked.where(FrontKeys.TLS)
-                    + ": false, so passwords and messages of clients with TLS reach the gateways unencrypted"
-                    + " (expected: frontTls=true, or a network only for fronts and gateways)");
-        }
     }
 }

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.launcher.reports;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.BooleanSupplier;
 import java.util.List;
 import org.apache.rocketmq.mqtt.api.cluster.FrontWatch;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
@@ -27,6 +28,9 @@ final class FrontReportTest implements FrontLinks {
     public void onChange(Runnable listener) {
         changed = listener;
     }
+
+    @Override
+    public void acceptPlainWhile(BooleanSupplier isAllowed) {}
 
     @Test
     void metricsAndStatusFollowAFrontUntilItIsForgotten() {

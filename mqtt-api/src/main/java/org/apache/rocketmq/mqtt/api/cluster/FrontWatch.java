@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.cluster;
 
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -67,11 +68,18 @@ public final class FrontWatch {
     /** To be called once, before the gateway accepts fronts. */
     public void follow(FrontLinks own) {
         links = own;
-        hasNews = true;
+        own.acceptPlainWhile(this::mayHaveFormerFronts);
         own.onChange(() -> {
             hasNews = true;
             checkInBackground(); // at once, because this gateway may be the only witness, and stop next
         });
+        checkInBackground(); // a front of 2.2.0 is refused until this gateway knows that it is listed
+    }
+
+    /** Until the upgrade is finished, any front may go back to 2.2.0. A lost front counts, because it may return. */
+    private boolean mayHaveFormerFronts() {
+        return !calls.nodes().allSupport(Feature.FORMAT_7)
+                || latest.items().stream().anyMatch(Fronts.Front::hasFormerRelease);
     }
 
     private Survey survey() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.cluster;
 
+import java.util.function.Function;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -42,6 +43,11 @@ public record Fronts(List<Front> items, boolean isMissing, List<Unreached> unrea
         public boolean isLost() {
             return state.equals(LOST);
         }
+
+        /** Whether its release has no TLS without the operator's certificates. */
+        boolean hasFormerRelease() {
+            return version != null && version.matches("[0-2]\\.[0-9]+\\.[0-9]+.*");
+        }
     }
 
     /** @param kind see openapi.json */
@@ -64,6 +70,14 @@ public record Fronts(List<Front> items, boolean isMissing, List<Unreached> unrea
                         "front " + front.name + " crashed or was cut off at " + front.lostAt
                                 + " (expected: front.sh start there; if it is gone for good: mqttctl fronts forget "
                                 + front.name + ")"));
-        return Stream.concat(missing, lost).toList();
+        Stream<Problem> former = items.stream()
+                .filter(Front::hasFormerRelease)
+                .map(front -> new Problem(
+                        "warning",
+                        "frontOutdated",
+                        "front " + front.name + " has release " + front.version
+                                + ", so links without TLS are accepted unless frontTls is set"
+                                + " (expected: restart it with the release of the gateways)"));
+        return Stream.of(missing, lost, former).flatMap(Function.identity()).toList();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.cluster;
 
+import java.util.function.BooleanSupplier;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks;
@@ -9,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks;
 public final class FakeFrontLinks implements FrontLinks {
     private final List<Linked> linked = new CopyOnWriteArrayList<>();
     private final List<FrontProcess> stopped = new CopyOnWriteArrayList<>();
+    volatile BooleanSupplier acceptsPlain = () -> false;
     volatile boolean hasListeners;
     volatile long acceptingMillis = FrontCensus.TIME_TO_LINK.toMillis();
 
@@ -31,4 +33,9 @@ public final class FakeFrontLinks implements FrontLinks {
 
     @Override
     public void onChange(Runnable listener) {}
+
+    @Override
+    public void acceptPlainWhile(BooleanSupplier isAllowed) {
+        acceptsPlain = isAllowed;
+    }
 }

@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.api.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.api.cluster.FrontWatch.Forgetting;
@@ -60,6 +62,32 @@ final class FrontWatchTest {
 
     private Map<String, Long> stored() {
         return metadata.load("").toCompletableFuture().join();
+    }
+
+    @Test
+    void acceptsPlainLinksUntilEachListedFrontIsNew() {
+        assertThat(one.links.acceptsPlain.getAsBoolean()).isFalse();
+        FrontProcess former = new FrontProcess("north", "2.2.0+7b9975c0", 1_000);
+        one.links.link(former, 1);
+        assertThat(one.check().problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.kind()).isEqualTo("frontOutdated");
+            assertThat(problem.text()).startsWith("front north has release 2.2.0");
+        });
+        one.links.unlink(former);
+
+        Gateway restarted = new Gateway("three");
+        assertThat(restarted.links.acceptsPlain.getAsBoolean()).isTrue();
+
+        restarted.links.link(new FrontProcess("north", "3.0.0+1a2b3c4d", 2_000), 1);
+        assertThat(restarted.problems()).isEmpty();
+        assertThat(restarted.links.acceptsPlain.getAsBoolean()).isFalse();
+    }
+
+    @Test
+    void acceptsPlainLinksDuringTheUpgrade() {
+        cluster.join("former", EnumSet.range(Feature.REFERENCES, Feature.FORMAT_6));
+
+        assertThat(one.links.acceptsPlain.getAsBoolean()).isTrue();
     }
 
     @Test

@@ -75,7 +75,7 @@ public final class Front implements AutoCloseable {
         this.limiter = new ConnectionLimiter(host, settings, meters, () -> false, TrafficObserver.NONE);
         this.gateways = new GatewayAddresses(host, front.gateways());
         this.states = new GatewayStates(settings.eventLoops());
-        this.side = LinkSide.ofFront(host, front.security(), meters);
+        this.side = LinkSide.ofFront(host, network, front.security(), meters);
         this.transports = new Transports(host, settings.listeners(), settings.maxPacketSize(), meters);
         this.acceptor = network.newLoops(1, "front-acceptor");
         this.workers = network.newLoops(settings.eventLoops(), "front-loop");

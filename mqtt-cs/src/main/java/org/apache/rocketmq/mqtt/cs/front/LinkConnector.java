@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.front;
 
+import org.apache.rocketmq.mqtt.cs.peer.PeerTls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -43,19 +44,22 @@ final class LinkConnector {
 
     /** Does nothing if a link or an attempt exists. */
     void connect(InetSocketAddress gateway) {
-        if (!inUse.add(gateway)) {
-            return;
+        if (inUse.add(gateway)) {
+            attempt(gateway, false);
         }
-        ChannelFuture attempt = bootstrap.clone().handler(pipeline(gateway)).connect(gateway);
+    }
+
+    private void attempt(InetSocketAddress gateway, boolean isPlain) {
+        ChannelFuture attempt = bootstrap.clone().handler(pipeline(gateway, isPlain)).connect(gateway);
         // the future of a socket that could not be created has another thread
         attempt.addListener(done -> PortCall.execute(router.loop.executor(), () -> attempted(gateway, attempt)));
     }
 
-    private ChannelHandler pipeline(InetSocketAddress gateway) {
+    private ChannelHandler pipeline(InetSocketAddress gateway, boolean isPlain) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                side.setUp(channel, new GatewayLink(side, channel, router, states.newEntry(gateway)));
+                side.setUpCaller(channel, new GatewayLink(side, channel, router, states.newEntry(gateway)), isPlain);
                 router.loop.channels().add(channel);
             }
         };
@@ -68,6 +72,10 @@ final class LinkConnector {
         }
         GatewayLink link = attempt.channel().pipeline().get(GatewayLink.class);
         attempt.channel().closeFuture().addListener(closed -> {
+            if (PeerTls.mayHaveCalledFormerRelease(attempt.channel()) && !router.isStopping()) {
+                attempt(gateway, true);
+                return;
+            }
             long pause = link != null && link.isAuthenticated() ? 0 : PAUSE_AFTER_REFUSAL_MILLIS;
             router.loop.executor().schedule(() -> inUse.remove(gateway), pause, TimeUnit.MILLISECONDS);
         });

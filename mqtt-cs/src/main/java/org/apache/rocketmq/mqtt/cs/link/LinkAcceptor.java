@@ -52,7 +52,7 @@ public final class LinkAcceptor extends ChannelInboundHandlerAdapter {
         this.host = host;
 
         this.listening = new ServerSockets(host, network);
-        this.side = LinkSide.ofGateway(host, security, meters);
+        this.side = LinkSide.ofGateway(host, network, security, meters);
         this.gateway = gateway;
         this.fronts = fronts;
         this.pending = new PendingPeers(address -> side.failed(LinkFailure.CROWDED, address, "link closed"));
@@ -83,10 +83,11 @@ public final class LinkAcceptor extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object accepted) {
         Channel link = (Channel) accepted;
         Runnable endPending = () -> PortCall.execute(ctx.executor(), () -> pending.remove(link));
-        side.setUp(link, new FrontLink(side, link, gateway, budget, fronts, () -> {
+        FrontLink handler = new FrontLink(side, link, gateway, budget, fronts, () -> {
             authenticated.add(link);
             endPending.run();
-        }));
+        });
+        side.setUpCalled(link, handler, fronts::acceptsPlain);
         Collections.min(loops, Comparator.comparingLong(this::linksOf)).register(link);
         links.add(link);
         pending.add(link);

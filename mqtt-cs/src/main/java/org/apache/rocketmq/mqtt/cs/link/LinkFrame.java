@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public sealed interface LinkFrame {
     int VERSION = 1;
 
+    /** Has the same frames. Tells that the sender would use TLS even without the operator's certificates. */
+    int VERSION_WITH_TLS = 2;
+
     /** Bytes that a stream may send before it needs a {@link Credit}. */
     int WINDOW = 64 << 10;
 

@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public abstract class LinkHandler extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(LinkHandler.class);
+    private static final String OTHER_SECRET = "it has another frontSecret";
     private static final int MAX_HANDSHAKE_FRAME = 1 << 10;
 
     /** A handover can have the largest packet of MQTT (256 MiB), the bytes after it, and a ticket. */
@@ -97,7 +98,7 @@ public abstract class LinkHandler extends ByteToMessageDecoder {
             if (length > (isAuthenticated() ? MAX_FRAME : MAX_HANDSHAKE_FRAME)) {
                 fail(
                         LinkFailure.PROTOCOL,
-                        "frame of " + length + " bytes (expected: a link, with TLS on both sides or none)");
+                        "frame of " + length + " bytes (expected: a link between front and gateway)");
             } else if (in.readableBytes() >= Integer.BYTES + length) {
                 dispatch(in.readSlice(in.readInt()));
             }
@@ -112,8 +113,10 @@ public abstract class LinkHandler extends ByteToMessageDecoder {
         }
         if (isAuthenticated()) {
             read(stream, frame);
+        } else if (frame instanceof LinkFrame.Hello hello && side.lacksTls(channel, hello)) {
+            fail(LinkFailure.TLS, "not TLS (expected: TLS, because both sides have it)");
         } else if (!handshake.read(frame)) {
-            fail(LinkFailure.SECRET, "it has another frontSecret");
+            fail(LinkFailure.SECRET, OTHER_SECRET);
         } else if (isAuthenticated()) {
             authenticated();
         }
@@ -138,7 +141,9 @@ public abstract class LinkHandler extends ByteToMessageDecoder {
     @Override
     public final void exceptionCaught(ChannelHandlerContext ctx, Throwable fault) {
         LOG.debug("remote={} link broken", channel.remoteAddress(), fault);
-        if (PeerTls.isTlsFailure(fault)) {
+        if (PeerTls.isOtherSecret(fault)) {
+            fail(LinkFailure.SECRET, OTHER_SECRET);
+        } else if (PeerTls.isTlsFailure(fault)) {
             fail(LinkFailure.TLS, PeerTls.describe(fault));
         } else if (fault instanceof IOException) {
             close();

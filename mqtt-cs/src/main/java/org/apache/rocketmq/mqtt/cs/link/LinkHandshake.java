@@ -21,10 +21,10 @@ final class LinkHandshake {
     private @Nullable PeerHandshake proofs;
     private boolean complete;
 
-    LinkHandshake(boolean isFront, LinkSecurity security, Payload nonce, Channel channel, LinkOutput output) {
+    LinkHandshake(boolean isFront, LinkSecurity security, LinkFrame.Hello own, Channel channel, LinkOutput output) {
         this.isFront = isFront;
         this.security = security;
-        this.own = new LinkFrame.Hello(LinkFrame.VERSION, nonce);
+        this.own = own;
         this.channel = channel;
         this.output = output;
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.link;
 
+import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.cs.Network;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -27,35 +29,60 @@ public final class LinkSide {
     private final EventLog failures;
     private volatile String lastFailure = "";
 
-    private LinkSide(Host host, boolean isFront, LinkSecurity security, Meters meters) {
+    private LinkSide(Host host, Network network, boolean isFront, LinkSecurity security, Meters meters) {
         this.random = host.secrets();
         this.isFront = isFront;
         this.security = security;
-        this.tls = PeerTls.of(security.tls(), security.accepted());
+        this.tls = PeerTls.of(network, security.secret(), security.tls(), security.accepted());
         this.failures = new EventLog(LoggerFactory.getLogger(LinkSide.class), Level.WARN, host::nanos)
                 .with(LinkFailure.class, reason -> meters.counter("mqtt_link_failures", "reason", reason));
     }
 
-    public static LinkSide ofFront(Host host, LinkSecurity security, Meters meters) {
-        return new LinkSide(host, true, security, meters);
+    public static LinkSide ofFront(Host host, Network network, LinkSecurity security, Meters meters) {
+        return new LinkSide(host, network, true, security, meters);
     }
 
-    static LinkSide ofGateway(Host host, LinkSecurity security, Meters meters) {
-        return new LinkSide(host, false, security, meters);
+    static LinkSide ofGateway(Host host, Network network, LinkSecurity security, Meters meters) {
+        return new LinkSide(host, network, false, security, meters);
     }
 
-    /** Sets up the channel of a link before it becomes active. */
-    public void setUp(Channel channel, ChannelHandler link) {
+    /**
+     * Sets up the channel of a front before it becomes active.
+     *
+     * @param isPlain for a gateway of 2.2.0
+     */
+    public void setUpCaller(Channel channel, ChannelHandler link, boolean isPlain) {
+        if (tls != null && !isPlain) {
+            tls.addToCaller(channel);
+        }
+        setUp(channel, link);
+    }
+
+    void setUpCalled(Channel channel, ChannelHandler link, BooleanSupplier acceptsPlain) {
+        if (tls != null) {
+            tls.addToCalled(channel, acceptsPlain);
+        }
+        setUp(channel, link);
+    }
+
+    private static void setUp(Channel channel, ChannelHandler link) {
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT).setWriteBufferWaterMark(WATER_MARK);
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
-        if (tls != null) {
-            tls.addTo(channel, isFront);
-        }
         channel.pipeline().addLast(link);
     }
 
     LinkHandshake newHandshake(Channel channel, LinkOutput output) {
-        return new LinkHandshake(isFront, security, PeerHandshake.nonce(random), channel, output);
+        int version = tls == null ? LinkFrame.VERSION : LinkFrame.VERSION_WITH_TLS;
+        return new LinkHandshake(isFront, security, new LinkFrame.Hello(version, PeerHandshake.nonce(random)), channel, output);
+    }
+
+    /**
+     * Whether the hello of a plain link shows that both sides have TLS. A front takes a gateway for one of 2.2.0 if its
+     * call with TLS is closed, but a host on the way can close that call too. The proofs cover the versions, so that host
+     * cannot hide them. See {@code LinkSecurityTest#neverLinksWithoutTlsIfBothSidesHaveIt}.
+     */
+    boolean lacksTls(Channel channel, LinkFrame.Hello other) {
+        return tls != null && other.version() >= LinkFrame.VERSION_WITH_TLS && PeerTls.isPlain(channel);
     }
 
     void failed(LinkFailure reason, Object remote, String detail) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.link;
 
+import java.util.function.BooleanSupplier;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -20,6 +21,7 @@ public final class LinkedFronts implements FrontLinks {
     private final Host host;
     private final boolean hasListeners;
     private volatile Runnable listener = () -> {};
+    private volatile BooleanSupplier isPlainAllowed = () -> false;
 
     // guarded by this object
     private final Map<Entry, FrontProcess> links = new LinkedHashMap<>();
@@ -87,5 +89,14 @@ public final class LinkedFronts implements FrontLinks {
     @Override
     public void onChange(Runnable changed) {
         listener = changed;
+    }
+
+    @Override
+    public void acceptPlainWhile(BooleanSupplier isAllowed) {
+        isPlainAllowed = isAllowed;
+    }
+
+    boolean acceptsPlain() {
+        return isPlainAllowed.getAsBoolean();
     }
 }

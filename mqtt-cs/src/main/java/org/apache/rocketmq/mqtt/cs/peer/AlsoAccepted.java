@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * What a process accepts from others beside its own settings, so that these can change in a rolling restart.
  *
  * @param secret empty if there is no second one
- * @param optionalTls with it, connections may use these certificates or not
+ * @param optionalTls with it, connections may use these certificates or the one that derives from the secret
  */
 public record AlsoAccepted(String secret, @Nullable TlsFiles optionalTls) {
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.peer;
 
+import java.util.function.BooleanSupplier;
+import java.util.function.BiConsumer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param self name of this gateway
  * @param handlers the handler of each service, by the number of the service
  * @param resolver thread that resolves host names, which blocks
- * @param tls null: without TLS
+ * @param tls null in a simulation
+ * @param allowsPlain whether a gateway of 2.2.0 may still be in the cluster, which has no TLS by default
  */
 record LinkContext(
         String self,
@@ -30,21 +33,27 @@ record LinkContext(
         RandomGenerator random,
         EventLoop loop,
         Executor resolver,
-        @Nullable PeerTls tls) {
+        @Nullable PeerTls tls,
+        BooleanSupplier allowsPlain) {
 
     /** Creates the pipeline of each connection; {@code lastHandler} creates its last handler. */
     ChannelInitializer<Channel> pipeline(
-            boolean isCaller, BiFunction<Channel, PeerFrameDecoder, ChannelHandler> lastHandler) {
+            BiConsumer<PeerTls, Channel> addTls, BiFunction<Channel, PeerFrameDecoder, ChannelHandler> lastHandler) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
                 if (tls != null) {
-                    tls.addTo(channel, isCaller);
+                    addTls.accept(tls, channel);
                 }
                 PeerFrameDecoder decoder = new PeerFrameDecoder(meters.bytesIn);
                 channel.pipeline().addLast(decoder, lastHandler.apply(channel, decoder));
             }
         };
+    }
+
+    /** Whether a connection without TLS has outlived the upgrade. */
+    boolean lacksTls(Channel channel) {
+        return tls != null && PeerTls.isPlain(channel) && !allowsPlain.getAsBoolean();
     }
 
     ChannelFuture send(Channel channel, PeerFrame frame) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.peer;
 
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -63,6 +65,7 @@ public final class PeerConnections implements Peers, AutoCloseable {
     private final ScheduledExecutorService resolver;
     private final @Nullable PeerTls tls;
     private @Nullable Bound bound;
+    private volatile @Nullable Nodes followed;
 
     /** The resources from {@link #bind} to {@link #close}. */
     private record Bound(Channel listener, LinkContext context, PendingPeers incoming) {}
@@ -74,7 +77,7 @@ public final class PeerConnections implements Peers, AutoCloseable {
         this.settings = settings;
         this.resolver = host.newThread("mqtt-peer-names");
         this.meters = new PeerMeters(host, meters);
-        this.tls = PeerTls.of(settings.tls(), settings.accepted());
+        this.tls = PeerTls.of(network, settings.secret(), settings.tls(), settings.accepted());
     }
 
     /**
@@ -89,7 +92,7 @@ public final class PeerConnections implements Peers, AutoCloseable {
                     Category.FATAL, "node name: " + self + " (expected: 1.." + PeerFrame.MAX_NAME_BYTES + " bytes)");
         }
         EventLoop loop = network.newLoops(1, "mqtt-peer").next();
-        LinkContext context = new LinkContext(self, settings, meters, handlers, host.secrets(), loop, resolver, tls);
+        LinkContext context = new LinkContext(self, settings, meters, handlers, host.secrets(), loop, resolver, tls, this::allowsPlain);
         PendingPeers incoming = new PendingPeers(address -> meters.rejected(PeerMeters.Rejection.CROWDED, address, ""));
         ChannelFuture binding = new ServerBootstrap()
                 .group(loop)
@@ -98,7 +101,7 @@ public final class PeerConnections implements Peers, AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(context.pipeline(
-                        false, (channel, decoder) -> new PeerServerHandler(context, incoming, channel, decoder)))
+                        (called, channel) -> called.addToCalled(channel, context.allowsPlain()), (channel, decoder) -> new PeerServerHandler(context, incoming, channel, decoder)))
                 .bind(settings.host(), settings.port());
         host.join(Blocking.endOf(binding));
         if (!binding.isSuccess()) {
@@ -112,16 +115,27 @@ public final class PeerConnections implements Peers, AutoCloseable {
         PeerAddress advertised = PeerAddress.parse(settings.advertised(), local.getPort());
         bound = new Bound(binding.channel(), context, incoming);
         LOG.info("peer={} listens on {}, address for other gateways: {}", self, local, advertised);
-        if (tls != null) {
-            long every = tls.identity.refreshMillis();
-            Future<?> _ = resolver.scheduleWithFixedDelay(tls.identity::refresh, every, every, TimeUnit.MILLISECONDS);
+        TlsIdentity files = tls == null ? null : tls.identity;
+        if (files != null) {
+            long every = files.refreshMillis();
+            Future<?> _ = resolver.scheduleWithFixedDelay(files::refresh, every, every, TimeUnit.MILLISECONDS);
         }
         return advertised.toString();
+    }
+
+    /**
+     * Gateways of 2.2.0 call as soon as this gateway has joined, which is before {@link #follow}. After the upgrade, the
+     * metadata refuses them, and no other gateway calls without TLS.
+     */
+    private boolean allowsPlain() {
+        Nodes nodes = followed;
+        return nodes == null || !nodes.allSupport(Feature.FORMAT_7);
     }
 
     /** Keeps a connection to each living gateway from now on. Called once, after {@link #bind}. */
     public void follow(Nodes nodes) {
         Bound current = Objects.requireNonNull(bound, "not bound");
+        followed = nodes;
         nodes.listen(() -> PortCall.execute(current.context.loop(), () -> update(current, nodes.living())));
     }
 

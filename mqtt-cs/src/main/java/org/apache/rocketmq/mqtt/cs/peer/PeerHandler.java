@@ -27,6 +27,7 @@ abstract class PeerHandler extends ChannelInboundHandlerAdapter {
     private @Nullable Future<?> timer;
     private long lastReadAt;
     private boolean ended;
+    private @Nullable Rejection rejection;
 
     PeerHandler(LinkContext context, Channel channel, PeerFrameDecoder decoder) {
         this.context = context;
@@ -63,7 +64,20 @@ abstract class PeerHandler extends ChannelInboundHandlerAdapter {
         decoder.allowLargeFrames();
         Timers.cancel(timer);
         timer = channel.eventLoop()
-                .scheduleWithFixedDelay(() -> checkSilence(now() - lastReadAt), nanos, nanos, TimeUnit.NANOSECONDS);
+                .scheduleWithFixedDelay(this::check, nanos, nanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void check() {
+        if (context.lacksTls(channel)) {
+            reject(Rejection.TLS, "not TLS (expected: TLS, because the upgrade is finished)");
+        } else {
+            checkSilence(now() - lastReadAt);
+        }
+    }
+
+    /** A gateway of 2.2.0 ends a call with TLS at once, so a slow handshake is no reason to go without TLS. */
+    final boolean mayHaveCalledFormerRelease() {
+        return rejection != Rejection.SLOW && PeerTls.mayHaveCalledFormerRelease(channel);
     }
 
     final long now() {
@@ -89,6 +103,7 @@ abstract class PeerHandler extends ChannelInboundHandlerAdapter {
     @SuppressWarnings("FutureReturnValueIgnored")
     final void reject(Rejection reason, String detail) {
         if (!ended) {
+            rejection = reason;
             context.meters().rejected(reason, (peer() + " " + channel.remoteAddress()).strip(), detail);
             endOnce();
             channel.close();
@@ -111,7 +126,9 @@ abstract class PeerHandler extends ChannelInboundHandlerAdapter {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored")
     public final void exceptionCaught(ChannelHandlerContext ctx, Throwable fault) {
-        if (PeerTls.isTlsFailure(fault)) {
+        if (PeerTls.isOtherSecret(fault)) {
+            reject(Rejection.SECRET, "has another cluster secret");
+        } else if (PeerTls.isTlsFailure(fault)) {
             reject(Rejection.TLS, PeerTls.describe(fault));
         } else if (!(fault instanceof IOException)) {
             LOG.error("peer={} remote={} connection failed", peer(), channel.remoteAddress(), fault);

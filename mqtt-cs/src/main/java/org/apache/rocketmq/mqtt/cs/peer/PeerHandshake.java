@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.cs.Hmac;
  * nonces, so it cannot be used for another connection. The caller sends its proof first, so that a stranger who calls
  * receives nothing that helps to guess the secret.
  *
- * <p>The frames after the handshake are protected only if the connection uses TLS. Then the proof includes both
+ * <p>TLS protects the frames after the handshake, except with a process of 2.2.0. The proof includes both
  * certificates, so that an attacker with a certificate, but without the secret, cannot relay the handshake.
  *
  * @param label names the protocol, so that a proof is of no use in another

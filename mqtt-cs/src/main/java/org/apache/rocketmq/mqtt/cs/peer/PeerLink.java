@@ -48,6 +48,7 @@ final class PeerLink {
     private @Nullable Channel channel;
     private long pauseMillis = MIN_PAUSE_MILLIS;
     private boolean closed;
+    private boolean isNextPlain;
 
     /** @param onConnected called with the name of the gateway after each handshake and each silence */
     PeerLink(String name, PeerAddress address, LinkContext context, Bootstrap bootstrap, Consumer<String> onConnected) {
@@ -56,8 +57,14 @@ final class PeerLink {
         this.hostName = new HostName("gateway", address.host(), HostName.Resolver.SYSTEM);
         this.context = context;
         this.bootstrap = bootstrap.handler(
-                context.pipeline(true, (created, decoder) -> new PeerClientHandler(context, this, created, decoder)));
+                context.pipeline(this::addTls, (created, decoder) -> new PeerClientHandler(context, this, created, decoder)));
         this.onConnected = onConnected;
+    }
+
+    private void addTls(PeerTls tls, Channel created) {
+        if (!isNextPlain) {
+            tls.addToCaller(created);
+        }
     }
 
     /**
@@ -125,6 +132,7 @@ final class PeerLink {
 
     private void failed(String reason) {
         LOG.debug("peer={} address={} not connected: {}", name, address, reason);
+        isNextPlain = false;
         openLater();
     }
 
@@ -162,7 +170,14 @@ final class PeerLink {
             context.meters().links.down();
             LOG.info("peer={} address={} disconnected", name, address);
         }
-        openLater();
+        // A gateway of 2.2.0 closes a call with TLS. Only the next attempt is plain, because that gateway may be upgraded
+        // before a later one. (PeerTlsTest#connectsWithAFormerGatewayInBothDirectionsDuringTheUpgrade)
+        isNextPlain = handler.mayHaveCalledFormerRelease() && context.allowsPlain().getAsBoolean();
+        if (isNextPlain) {
+            open();
+        } else {
+            openLater();
+        }
     }
 
     private void openLater() {

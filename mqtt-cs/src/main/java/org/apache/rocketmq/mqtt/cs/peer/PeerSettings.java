@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param askTimeout longest time until an answer arrives
  * @param silence time without any data after which notifications take another way
  * @param handshakeTimeout longest duration of the handshake
- * @param tls certificate of this gateway and trusted authorities; null: without TLS
+ * @param tls certificate of this gateway and trusted authorities; null: the certificate derives from the secret
  * @param lease of a gateway; at least {@code silence}. A silent connection stays open for this time
  */
 public record PeerSettings(
@@ -67,6 +67,6 @@ public record PeerSettings(
     /** Omits the secret. */
     @Override
     public String toString() {
-        return "PeerSettings[" + host + ":" + port + " as " + advertised + (tls == null ? "" : ", TLS") + "]";
+        return "PeerSettings[" + host + ":" + port + " as " + advertised + (tls == null ? "" : ", own certificate") + "]";
     }
 }

@@ -70,7 +70,11 @@ final class EchoGateway implements StreamAcceptor, Closeable {
     }
 
     EchoGateway(LinkSecurity security, int port) {
-        links = new LinkAcceptor(Host.system(), Network.system(), security, this, fronts, loop, meters);
+        this(Network.system(), security, port);
+    }
+
+    EchoGateway(Network network, LinkSecurity security, int port) {
+        links = new LinkAcceptor(Host.system(), network, security, this, fronts, loop, meters);
         address = links.bind(new InetSocketAddress("127.0.0.1", port), loop);
     }
 

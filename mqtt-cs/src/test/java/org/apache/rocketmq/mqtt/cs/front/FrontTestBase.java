@@ -33,6 +33,7 @@ abstract class FrontTestBase {
 
     final CountingMeters meters = new CountingMeters();
     final TestSettings settings = TestSettings.defaults();
+    Network network = Network.system();
     long bufferBytes = 64 << 20;
     Duration closeTimeout = Duration.ofMillis(100);
 
@@ -69,7 +70,7 @@ abstract class FrontTestBase {
         List<String> gateways = ports.stream().map(port -> "127.0.0.1:" + port).toList();
         Front front = with(new Front(
                 Host.system(),
-                Network.system(),
+                network,
                 new FrontSettings(settings.build(), gateways, security),
                 meters,
                 bufferBytes));

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.front;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.embedded.FreePorts;
+import org.apache.rocketmq.mqtt.cs.ObservedNetwork;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
@@ -20,6 +23,65 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LinkSecurityTest extends FrontTestBase {
     private static long failures(CountingMeters side, String reason) {
         return side.count("mqtt_link_failures", "reason", reason);
+    }
+
+    @Test
+    void encryptsWithoutCertificates() throws Exception {
+        ObservedNetwork observed = ObservedNetwork.withTls();
+        network = observed;
+        EchoGateway gateway = gateway();
+        gateway.fronts.acceptPlainWhile(() -> true);
+        RawClient client = client(front(gateway));
+
+        byte[] password = "the password of a device".getBytes(UTF_8);
+        client.send(password);
+
+        until(() -> gateway.bytesRead.get() > password.length);
+        assertThat(observed.written()).isNotEmpty().doesNotContain("password");
+    }
+
+    @Test
+    void acceptsTheOtherSecretDuringAChange() throws Exception {
+        EchoGateway gateway =
+                with(new EchoGateway(new LinkSecurity("the new secret", null, new AlsoAccepted(SECRET.secret(), null))));
+
+        assertEcho(client(front(gateway)));
+    }
+
+    @Test
+    void aFrontLinksToAFormerGateway() throws Exception {
+        EchoGateway former = with(new EchoGateway(ObservedNetwork.ofFormerRelease(), SECRET, FreePorts.one()));
+
+        assertEcho(client(front(former)));
+    }
+
+    @Test
+    void acceptsAFormerFrontOnlyWhileItIsExpected() throws Exception {
+        network = ObservedNetwork.ofFormerRelease();
+        EchoGateway gateway = gateway();
+        Front former = front(gateway);
+        until(() -> failures(gateway.meters, "tls") > 0);
+        assertThat(former.readyGateways()).isZero();
+
+        gateway.fronts.acceptPlainWhile(() -> true);
+
+        assertEcho(client(former));
+    }
+
+    @Test
+    void neverLinksWithoutTlsIfBothSidesHaveIt() throws Exception {
+        ObservedNetwork observed = ObservedNetwork.withTls();
+        observed.closesTls = true;
+        network = observed;
+        EchoGateway gateway = gateway();
+        gateway.fronts.acceptPlainWhile(() -> true);
+        Front front = front(gateway);
+        until(() -> failures(gateway.meters, "tls") > 0);
+        assertThat(front.readyGateways()).isZero();
+
+        observed.closesTls = false;
+
+        assertEcho(client(front));
     }
 
     @Test
@@ -61,6 +123,7 @@ final class LinkSecurityTest extends FrontTestBase {
     @ValueSource(strings = {"100c00044d5154540402003c0000", "00000000", "00000006000000010500"})
     void closesALinkThatDoesNotBeginWithTheHandshake(String bytes) throws Exception {
         EchoGateway gateway = gateway();
+        gateway.fronts.acceptPlainWhile(() -> true);
         RawClient stranger = with(new RawClient(gateway.address));
 
         stranger.send(HexFormat.of().parseHex(bytes));

@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.cs.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.cs.ObservedNetwork;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -133,7 +135,7 @@ final class LinkFormatTest {
         LinkHandshake front = new LinkHandshake(
                 true,
                 new LinkSecurity("secret", null, AlsoAccepted.NOTHING),
-                Payload.ofUtf8("F"),
+                new LinkFrame.Hello(1, Payload.ofUtf8("F")),
                 channel,
                 new LinkOutput(channel));
 
@@ -154,7 +156,7 @@ final class LinkFormatTest {
         LinkHandshake gateway = new LinkHandshake(
                 false,
                 new LinkSecurity("new", null, new AlsoAccepted("old", null)),
-                Payload.ofUtf8("G"),
+                new LinkFrame.Hello(LinkFrame.VERSION, Payload.ofUtf8("G")),
                 channel,
                 new LinkOutput(channel));
         PeerHandshake proofs = new PeerHandshake(
@@ -199,8 +201,9 @@ final class LinkFormatTest {
     }
 
     private End linkedFront() {
-        End front = new End(LinkSide.ofFront(Host.system(), SECRET, meters), new EmbeddedChannel());
-        End gateway = new End(LinkSide.ofGateway(Host.system(), SECRET, meters), new EmbeddedChannel());
+        Network plain = ObservedNetwork.ofFormerRelease();
+        End front = new End(LinkSide.ofFront(Host.system(), plain, SECRET, meters), new EmbeddedChannel());
+        End gateway = new End(LinkSide.ofGateway(Host.system(), plain, SECRET, meters), new EmbeddedChannel());
         for (int i = 0; i < 2; i++) {
             gateway.socket.writeInbound(sent(front.socket));
             front.socket.writeInbound(sent(gateway.socket));

@@ -17,6 +17,8 @@ final class FakeNodes implements Nodes {
     private final Map<String, Node> nodes = new ConcurrentSkipListMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
+    volatile boolean isUpgraded = true;
+
     FakeNodes(String self) {
         this.self = self;
     }
@@ -43,7 +45,7 @@ final class FakeNodes implements Nodes {
 
     @Override
     public boolean allSupport(Feature feature) {
-        return true;
+        return isUpgraded;
     }
 
     @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.apache.rocketmq.mqtt.cs.ObservedNetwork;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -146,6 +147,7 @@ class PeerConnectionsTest {
 
     @Test
     void refusesItsOwnProof() throws Exception {
+        network = ObservedNetwork.ofFormerRelease(); // the socket of the test has no TLS
         PeerConnections one = node(SECRET, meters);
         one.bind("one");
         try (ServerSocket mirror = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -265,6 +267,7 @@ class PeerConnectionsTest {
     /** For example a stopped process: its sockets stay open. */
     @Test
     void closesTheConnectionToASilentGateway() throws Exception {
+        network = ObservedNetwork.ofFormerRelease(); // the socket of the test has no TLS
         PeerConnections one = node(SECRET, meters);
         one.bind("one");
         try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -422,6 +425,7 @@ class PeerConnectionsTest {
 
     @Test
     void aTakeoverWaitsForASilentGatewayThatHasALease() throws Exception {
+        network = ObservedNetwork.ofFormerRelease(); // the socket of the test has no TLS
         lease = Duration.ofMinutes(10);
         PeerConnections one = node(SECRET, meters);
         one.bind("one");

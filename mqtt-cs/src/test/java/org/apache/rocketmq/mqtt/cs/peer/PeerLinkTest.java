@@ -51,7 +51,8 @@ final class PeerLinkTest {
             new Random(1),
             clock.eventLoop(),
             lookUps::add,
-            null);
+            null,
+            () -> false);
     private final PeerLink link = linkTo("127.0.0.1");
     private @Nullable Throwable connectFault;
 

@@ -57,7 +57,8 @@ final class PeerServerHandlerTest {
                 new Random(1),
                 socket.eventLoop(),
                 Runnable::run,
-                null);
+                null,
+                () -> false);
         PeerFrameDecoder decoder = new PeerFrameDecoder(meters.bytesIn);
         socket.pipeline().addLast(decoder, new PeerServerHandler(context, incoming, socket, decoder));
         return socket;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.apache.rocketmq.mqtt.cs.ObservedNetwork;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -61,6 +63,10 @@ final class PeerTlsTest {
     }
 
     private PeerConnections node(CountingMeters counting, @Nullable TlsFiles tls) {
+        return node(Network.system(), counting, tls);
+    }
+
+    private PeerConnections node(Network network, CountingMeters counting, @Nullable TlsFiles tls) {
         PeerSettings settings = new PeerSettings(
                 "127.0.0.1",
                 0,
@@ -72,7 +78,7 @@ final class PeerTlsTest {
                 tls,
                 Duration.ofSeconds(3),
                 AlsoAccepted.NOTHING);
-        PeerConnections node = new PeerConnections(Host.system(), Network.system(), settings, counting);
+        PeerConnections node = new PeerConnections(Host.system(), network, settings, counting);
         node.serve(Service.TAKEOVER, (caller, request) -> CompletableFuture.completedStage(request));
         open.add(node);
         return node;
@@ -86,6 +92,70 @@ final class PeerTlsTest {
         view.add("two", two.bind("two"), 1);
         one.follow(view);
         return one;
+    }
+
+    private static void assertAnswers(PeerConnections caller, String called) throws Exception {
+        await().until(() -> caller.isLinked(called));
+        assertThat(caller.ask(called, Service.TAKEOVER, Payload.ofUtf8("confidential"))
+                        .toCompletableFuture()
+                        .get()
+                        .utf8())
+                .isEqualTo("confidential");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void encryptsWithoutCertificates(boolean isUpgraded) throws Exception {
+        ObservedNetwork network = ObservedNetwork.withTls();
+        PeerConnections one = node(network, meters, null);
+        one.bind("one");
+        view.isUpgraded = isUpgraded;
+        view.add("two", node(meters2, null).bind("two"), 1);
+        one.follow(view);
+
+        assertAnswers(one, "two");
+        assertThat(network.written()).isNotEmpty().doesNotContain("confidential");
+    }
+
+    @Test
+    void connectsWithAFormerGatewayInBothDirectionsDuringTheUpgrade() throws Exception {
+        PeerConnections one = node(meters, null);
+        PeerConnections former = node(ObservedNetwork.ofFormerRelease(), meters2, null);
+        FakeNodes viewOfFormer = new FakeNodes("former");
+        view.isUpgraded = false;
+        viewOfFormer.add("one", one.bind("one"), 1);
+        view.add("former", former.bind("former"), 1);
+        one.follow(view);
+        former.follow(viewOfFormer);
+        assertAnswers(one, "former");
+        assertAnswers(former, "one");
+
+        view.isUpgraded = true;
+
+        // one for each connection that exists, and one for the next call of the former gateway
+        await().until(() -> meters.count("mqtt_peer_rejected", "reason", "tls") >= 3);
+        await().until(() -> !one.isLinked("former") && !former.isLinked("one"));
+    }
+
+    @Test
+    void neverCallsWithoutTlsAfterTheUpgrade() {
+        ObservedNetwork network = ObservedNetwork.withTls();
+        PeerConnections one = node(network, meters, null);
+        one.bind("first-gateway");
+        view.add("former", node(ObservedNetwork.ofFormerRelease(), meters2, null).bind("former"), 1);
+        one.follow(view);
+
+        await().until(() -> meters2.count("mqtt_peer_rejected", "reason", "illegible") >= 3);
+        assertThat(network.written()).doesNotContain("first-gateway");
+    }
+
+    @Test
+    void refusesOwnCertificatesOnOnlyOneSide() {
+        PeerConnections one = calls(authority.issue("one"), null);
+
+        await().until(() -> meters.count("mqtt_peer_rejected", "reason", "tls") >= 1
+                && meters2.count("mqtt_peer_rejected", "reason", "tls") >= 1);
+        assertThat(one.isLinked("two")).isFalse();
     }
 
     @Test
@@ -128,7 +198,7 @@ final class PeerTlsTest {
     }
 
     @Test
-    void refusesConnectionsWithoutTls() throws IOException {
+    void refusesConnectionsWithoutItsCertificates() throws IOException {
         PeerConnections one = calls(null, authority.issue("two"));
 
         await().until(() -> meters2.count("mqtt_peer_rejected", "reason", "tls") >= 1);

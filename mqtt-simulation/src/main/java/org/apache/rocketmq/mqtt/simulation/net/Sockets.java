@@ -45,6 +45,11 @@ public final class Sockets implements Network {
     }
 
     @Override
+    public boolean isInMemory() {
+        return true;
+    }
+
+    @Override
     public EventLoopGroup newLoops(int threads, String name) {
         return process.newLoops(threads, name);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal.port;
 
+import java.util.function.BooleanSupplier;
 import java.util.List;
 
 /** What a gateway knows of the fronts from its own links. Safe for any thread; no method blocks. */
@@ -9,6 +10,13 @@ public interface FrontLinks {
 
     /** Calls back on an event loop when a front tells its name, announces its stop, or loses a link. Must not block. */
     void onChange(Runnable listener);
+
+    /**
+     * Lets fronts of 2.2.0 link without TLS. Links that exist are not closed.
+     *
+     * @param isAllowed runs on an event loop for each such link, and must not block
+     */
+    void acceptPlainWhile(BooleanSupplier isAllowed);
 
     /**
      * One run of a front.
