@@ -30,6 +30,11 @@ final class FrontWatchTest {
         final FrontWatch watch;
 
         Gateway(String name) {
+            this(name, FrontCensus.TIME_TO_LINK.toMillis());
+        }
+
+        Gateway(String name, long acceptingMillis) {
+            links.acceptingMillis = acceptingMillis;
             InMemoryCluster.Member member = cluster.join(name);
             watch = new FrontWatch(new GatewayCalls(member, member, Runnable::run, Host.system()), metadata);
             watch.follow(links);
@@ -118,8 +123,7 @@ final class FrontWatchTest {
 
         cluster.kill("one");
         cluster.kill("two");
-        Gateway restarted = new Gateway("one");
-        restarted.links.acceptingMillis = 0;
+        Gateway restarted = new Gateway("one", 0);
         assertThat(restarted.states()).containsExactly("north lost", "south unknown");
         assertThat(restarted.check().items().get(0)).isEqualTo(before.items().get(0));
 

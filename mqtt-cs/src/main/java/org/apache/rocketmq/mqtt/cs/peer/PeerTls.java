@@ -45,6 +45,10 @@ import org.jspecify.annotations.Nullable;
 public final class PeerTls {
 
     private static final String PURPOSE = "rocketmq-mqtt link TLS 1";
+
+    /** Fewer than for the metadata, where each host that calls gets the key. They delay the start, once for each secret. */
+    private static final int ITERATIONS = 10_000;
+
     private static final int NAME_BYTES = 16;
     private static final AttributeKey<Future<Channel>> DERIVED_HANDSHAKE =
             AttributeKey.valueOf(PeerTls.class, "derived");
@@ -100,7 +104,7 @@ public final class PeerTls {
     }
 
     private SecretIdentity accept(String secret) throws SSLException, GeneralSecurityException {
-        SecretIdentity derived = SecretIdentity.derive(PURPOSE, secret, List.of(SecretIdentity.dnsName("link")));
+        SecretIdentity derived = SecretIdentity.derive(PURPOSE, ITERATIONS, secret, List.of(SecretIdentity.dnsName("link")));
         derivedServers.put(
                 nameOf(derived),
                 server(SslContextBuilder.forServer(derived.key(), derived.certificate())

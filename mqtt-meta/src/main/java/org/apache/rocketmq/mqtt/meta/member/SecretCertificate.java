@@ -35,6 +35,9 @@ public final class SecretCertificate {
 
     private static final String PURPOSE = "rocketmq-mqtt metadata TLS 1";
 
+    /** Every host that connects gets the public key, and can test guesses with it. All nodes need the same number. */
+    private static final int ITERATIONS = 100_000;
+
     private SecretCertificate() {}
 
     /**
@@ -91,7 +94,7 @@ public final class SecretCertificate {
                             ? SecretIdentity.dnsName(host)
                             : SecretIdentity.ipAddress(InetAddress.getByName(host)));
         }
-        return SecretIdentity.derive(PURPOSE, secret, hosts);
+        return SecretIdentity.derive(PURPOSE, ITERATIONS, secret, hosts);
     }
 
     private static byte[] pem(String label, byte[] content) {

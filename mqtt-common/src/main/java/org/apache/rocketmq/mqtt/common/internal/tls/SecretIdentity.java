@@ -30,9 +30,6 @@ public record SecretIdentity(PrivateKey key, X509Certificate certificate) {
 
     private static final String ALGORITHM = "Ed25519";
 
-    /** A host that sees the public key can test guesses with it. All processes need the same number. */
-    private static final int ITERATIONS = 100_000;
-
     private static final int SEED_BITS = 256;
 
     private static final int INTEGER = 0x02;
@@ -50,14 +47,13 @@ public record SecretIdentity(PrivateKey key, X509Certificate certificate) {
     private static final String OID_ALTERNATIVE_NAMES = "0603551d11";
 
     /**
-     * Keeps a processor busy for about a tenth of a second.
-     *
      * @param purpose each purpose gets another key from the same secret
+     * @param iterations of PBKDF2, which slow down each guess of the secret. All processes need the same number
      * @param hosts for which the certificate is valid, from {@link #dnsName} and {@link #ipAddress}; at least one
      */
-    public static SecretIdentity derive(String purpose, String secret, List<byte[]> hosts)
+    public static SecretIdentity derive(String purpose, int iterations, String secret, List<byte[]> hosts)
             throws GeneralSecurityException {
-        KeyPair pair = keyPair(purpose, secret);
+        KeyPair pair = keyPair(purpose, iterations, secret);
         return new SecretIdentity(pair.getPrivate(), (X509Certificate) CertificateFactory.getInstance("X.509")
                 .generateCertificate(new ByteArrayInputStream(encode(pair, hosts))));
     }
@@ -71,9 +67,9 @@ public record SecretIdentity(PrivateKey key, X509Certificate certificate) {
     }
 
     /** The JDK computes the public key only while it generates a pair. */
-    private static KeyPair keyPair(String purpose, String secret) throws GeneralSecurityException {
+    private static KeyPair keyPair(String purpose, int iterations, String secret) throws GeneralSecurityException {
         byte[] seed = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512")
-                .generateSecret(new PBEKeySpec(secret.toCharArray(), ascii(purpose), ITERATIONS, SEED_BITS))
+                .generateSecret(new PBEKeySpec(secret.toCharArray(), ascii(purpose), iterations, SEED_BITS))
                 .getEncoded();
         KeyPairGenerator generator = KeyPairGenerator.getInstance(ALGORITHM);
         generator.initialize(NamedParameterSpec.ED25519, new Seed(seed));
