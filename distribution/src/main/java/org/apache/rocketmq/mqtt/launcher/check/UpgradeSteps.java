@@ -30,9 +30,7 @@ record UpgradeSteps(Settings settings, StoredSite site, boolean hasOwnFiles) {
                             + " hosts to 2.2.0 first and remove compatibleWith there, or stop all gateways and members before"
                             + " you start this release");
         }
-        if (settings.fronts().isPresent()) {
-            steps.add("each front must have 2.2.0 or later: bin/front.sh --version tells it");
-        }
+        steps.addAll(new LinkSteps(settings).steps());
         for (NewDefault each : newDefaults()) {
             if (each.matters && (hasOwnFiles || each.wasUnsetInImage) && isUnset(each.key)) {
                 steps.add(each.key + " has a new default: " + each.effect + ". To keep what you have, set " + each.key

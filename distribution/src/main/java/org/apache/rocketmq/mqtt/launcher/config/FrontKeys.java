@@ -16,7 +16,7 @@ final class FrontKeys {
     static final Key<String> LINK_ADDRESS = FRONTS.key("frontLinkAddress", "", Syntax.hostOrNone())
             .describe("Address on which `frontLinkPort` listens; empty: `bindAddress`.");
     static final Key<String> SECRET = FRONTS.secret("frontSecret", Syntax.longTextOrNone(16))
-            .describe("Secret that all fronts and their gateways share.");
+            .describe("Secret that all fronts and their gateways share, such as the output of `openssl rand -hex 32`.");
     static final Key<String> OTHER_SECRET = FRONTS.secret("otherFrontSecret", SECRET.syntax())
             .describe("Secret that gateways accept too while `frontSecret` changes.");
     static final Key<List<String>> GATEWAYS = FRONTS.key("frontGateways", "", Syntax.addressesOrNone())
@@ -27,7 +27,7 @@ final class FrontKeys {
     static final Key<Integer> EXPORTER_PORT = FRONTS.key("frontExporterPort", "9092", Syntax.number(0, 65_535))
             .describe("HTTP port for the monitoring pages of the front, on `exporterAddress`; 0: any free port.");
     static final Key<Boolean> TLS = FRONTS.key("frontTls", "false", Syntax.flag())
-            .describe("Whether fronts and gateways use TLS with certificates between each other; the same for all.");
+            .describe("Whether TLS between fronts and gateways uses your certificates, instead of a key derived from `frontSecret`; the same for all.");
     static final Key<String> TLS_CERTIFICATE = FRONTS.key("frontTlsCertificate", "", Syntax.pathOrNone())
             .describe("PEM file of the certificate of this front or gateway.");
     static final Key<String> TLS_KEY = FRONTS.key("frontTlsKey", "", Syntax.pathOrNone())

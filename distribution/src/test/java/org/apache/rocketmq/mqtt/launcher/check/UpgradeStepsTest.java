@@ -106,6 +106,20 @@ final class UpgradeStepsTest {
     }
 
     @Test
+    void namesTheLinksThatGetTls() {
+        assertThat(new LinkSteps(settings(Map.of())).steps()).isEmpty();
+        Settings linked = settings(Map.of(
+                "MQTT_META_ADDR", "127.0.0.1:1",
+                "MQTT_CLUSTER_SECRET", "a secret of this test, for the gateways",
+                "MQTT_FRONT_LINK_PORT", "7002",
+                "MQTT_FRONT_SECRET", "a secret of this test, for the fronts"));
+
+        assertThat(new LinkSteps(linked).steps())
+                .anyMatch(step -> step.startsWith("gateways now use TLS"))
+                .anyMatch(step -> step.startsWith("fronts now use TLS"));
+    }
+
+    @Test
     void namesForAContainerOnlyTheKeysThatTheImageHadNotSet() {
         StoredSite site =
                 new StoredSite(6, List.of(), new StoredRules(Map.of(Tenant.DEFAULT, "allow both user=a"), true), true);

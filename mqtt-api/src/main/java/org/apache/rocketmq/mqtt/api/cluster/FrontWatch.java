@@ -43,7 +43,7 @@ public final class FrontWatch {
     private volatile boolean hasNews;
     private volatile long checkedNanos;
 
-    /** Stands in while the metadata does not answer. */
+    /** Stands in while the metadata does not answer, and tells whether a front of 2.2.0 is listed. */
     private volatile Map<String, Row> lastRows = Map.of();
 
     private volatile Fronts latest = Fronts.NONE;
@@ -79,7 +79,7 @@ public final class FrontWatch {
     /** Until the upgrade is finished, any front may go back to 2.2.0. A lost front counts, because it may return. */
     private boolean mayHaveFormerFronts() {
         return !calls.nodes().allSupport(Feature.FORMAT_7)
-                || latest.items().stream().anyMatch(Fronts.Front::hasFormerRelease);
+                || lastRows.values().stream().map(Row::version).anyMatch(Fronts::isFormerRelease);
     }
 
     private Survey survey() {
@@ -133,8 +133,12 @@ public final class FrontWatch {
     /** Reads the rows before it asks, so that no answer is older than the rows that it replaces. */
     private CompletionStage<Fronts> check(int attempts) {
         return tried(CompletableFuture.completedFuture(stored).thenCompose(StoredFronts::load))
-                .thenCompose(read -> report.askLiving(new NoDetails())
-                        .thenCompose(answers -> update(read.orElse(null), new FrontCensus(answers), attempts)));
+                .thenCompose(read -> {
+                    // After a start, the fronts of 2.2.0 must not wait until all other gateways have answered.
+                    read.ifPresent(found -> lastRows = found.rows());
+                    return report.askLiving(new NoDetails())
+                            .thenCompose(answers -> update(read.orElse(null), new FrontCensus(answers), attempts));
+                });
     }
 
     private CompletionStage<Fronts> update(@Nullable Rows read, FrontCensus census, int attempts) {

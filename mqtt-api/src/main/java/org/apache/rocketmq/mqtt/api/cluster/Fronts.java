@@ -43,11 +43,11 @@ public record Fronts(List<Front> items, boolean isMissing, List<Unreached> unrea
         public boolean isLost() {
             return state.equals(LOST);
         }
+    }
 
-        /** Whether its release has no TLS without the operator's certificates. */
-        boolean hasFormerRelease() {
-            return version != null && version.matches("[0-2]\\.[0-9]+\\.[0-9]+.*");
-        }
+    /** Whether a front of this version has no TLS without the operator's certificates. */
+    static boolean isFormerRelease(@Nullable String version) {
+        return version != null && version.matches("[0-2]\\.[0-9]+\\.[0-9]+.*");
     }
 
     /** @param kind see openapi.json */
@@ -71,7 +71,7 @@ public record Fronts(List<Front> items, boolean isMissing, List<Unreached> unrea
                                 + " (expected: front.sh start there; if it is gone for good: mqttctl fronts forget "
                                 + front.name + ")"));
         Stream<Problem> former = items.stream()
-                .filter(Front::hasFormerRelease)
+                .filter(front -> isFormerRelease(front.version))
                 .map(front -> new Problem(
                         "warning",
                         "frontOutdated",

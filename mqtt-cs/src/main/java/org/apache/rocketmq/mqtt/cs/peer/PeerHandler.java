@@ -27,7 +27,6 @@ abstract class PeerHandler extends ChannelInboundHandlerAdapter {
     private @Nullable Future<?> timer;
     private long lastReadAt;
     private boolean ended;
-    private @Nullable Rejection rejection;
 
     PeerHandler(LinkContext context, Channel channel, PeerFrameDecoder decoder) {
         this.context = context;
@@ -75,11 +74,6 @@ abstract class PeerHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** A gateway of 2.2.0 ends a call with TLS at once, so a slow handshake is no reason to go without TLS. */
-    final boolean mayHaveCalledFormerRelease() {
-        return rejection != Rejection.SLOW && PeerTls.mayHaveCalledFormerRelease(channel);
-    }
-
     final long now() {
         return channel.eventLoop().ticker().nanoTime();
     }
@@ -103,7 +97,6 @@ abstract class PeerHandler extends ChannelInboundHandlerAdapter {
     @SuppressWarnings("FutureReturnValueIgnored")
     final void reject(Rejection reason, String detail) {
         if (!ended) {
-            rejection = reason;
             context.meters().rejected(reason, (peer() + " " + channel.remoteAddress()).strip(), detail);
             endOnce();
             channel.close();

@@ -172,7 +172,7 @@ final class PeerLink {
         }
         // A gateway of 2.2.0 closes a call with TLS. Only the next attempt is plain, because that gateway may be upgraded
         // before a later one. (PeerTlsTest#connectsWithAFormerGatewayInBothDirectionsDuringTheUpgrade)
-        isNextPlain = handler.mayHaveCalledFormerRelease() && context.allowsPlain().getAsBoolean();
+        isNextPlain = PeerTls.mayHaveCalledFormerRelease(handler.channel) && context.allowsPlain().getAsBoolean();
         if (isNextPlain) {
             open();
         } else {

@@ -25,6 +25,7 @@ const PAGES = {
   files: 'docs/guides/access-in-a-cluster.md',
   forward: 'docs/guides/forwarding.md#delivery',
   frontLost: 'docs/operation/front.md',
+  frontOutdated: 'docs/operation/upgrade.md',
   members: 'docs/operation/recovery.md',
   metadata: 'docs/operation/recovery.md',
   noFront: 'docs/operation/front.md',
