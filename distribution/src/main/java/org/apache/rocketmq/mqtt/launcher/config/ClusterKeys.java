@@ -59,7 +59,8 @@ final class ClusterKeys {
     static final KeySection PEER_TLS_FILES = new KeySection(SERVICE, "TLS between gateways");
     static final Key<Boolean> PEER_TLS = PEER_TLS_FILES
             .key("peerTls", "false", Syntax.flag())
-            .describe("Whether TLS between gateways uses your certificates, instead of a key derived from `clusterSecret`; the same for the whole cluster.");
+            .describe(
+                    "Whether TLS between gateways uses your certificates, instead of a key derived from `clusterSecret`; the same for the whole cluster.");
     static final Key<String> PEER_TLS_CERTIFICATE = PEER_TLS_FILES
             .key("peerTlsCertificate", "", Syntax.pathOrNone())
             .describe("PEM file of this gateway's certificate; empty: `metaTlsCertificate`.");

@@ -27,7 +27,8 @@ final class FrontKeys {
     static final Key<Integer> EXPORTER_PORT = FRONTS.key("frontExporterPort", "9092", Syntax.number(0, 65_535))
             .describe("HTTP port for the monitoring pages of the front, on `exporterAddress`; 0: any free port.");
     static final Key<Boolean> TLS = FRONTS.key("frontTls", "false", Syntax.flag())
-            .describe("Whether TLS between fronts and gateways uses your certificates, instead of a key derived from `frontSecret`; the same for all.");
+            .describe(
+                    "Whether TLS between fronts and gateways uses your certificates, instead of a key derived from `frontSecret`; the same for all.");
     static final Key<String> TLS_CERTIFICATE = FRONTS.key("frontTlsCertificate", "", Syntax.pathOrNone())
             .describe("PEM file of the certificate of this front or gateway.");
     static final Key<String> TLS_KEY = FRONTS.key("frontTlsKey", "", Syntax.pathOrNone())

@@ -3,8 +3,8 @@ package org.apache.rocketmq.mqtt.launcher.reports;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.function.BooleanSupplier;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.api.cluster.FrontWatch;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;

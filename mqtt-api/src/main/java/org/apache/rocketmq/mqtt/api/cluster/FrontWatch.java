@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.cluster;
 
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +15,7 @@ import org.apache.rocketmq.mqtt.api.cluster.StoredFronts.Rows;
 import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks;
 import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Survey;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

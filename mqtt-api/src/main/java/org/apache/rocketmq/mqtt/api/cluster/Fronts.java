@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.cluster;
 
-import java.util.function.Function;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.jspecify.annotations.Nullable;

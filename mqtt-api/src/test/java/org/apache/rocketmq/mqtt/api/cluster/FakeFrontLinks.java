@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.cluster;
 
-import java.util.function.BooleanSupplier;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks;
 
 /** The links of a gateway without MQTT ports that has run for a while. It reports no changes by itself. */

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.api.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.FrontProcess;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.junit.jupiter.api.Test;
 
 final class FrontWatchTest {

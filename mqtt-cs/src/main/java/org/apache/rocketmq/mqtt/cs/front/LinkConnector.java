@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.front;
 
-import org.apache.rocketmq.mqtt.cs.peer.PeerTls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -14,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.link.LinkSide;
+import org.apache.rocketmq.mqtt.cs.peer.PeerTls;
 
 /**
  * Keeps a link from one event loop to each gateway. A link outlives its address in DNS, because a stopping gateway still
@@ -50,7 +50,8 @@ final class LinkConnector {
     }
 
     private void attempt(InetSocketAddress gateway, boolean isPlain) {
-        ChannelFuture attempt = bootstrap.clone().handler(pipeline(gateway, isPlain)).connect(gateway);
+        ChannelFuture attempt =
+                bootstrap.clone().handler(pipeline(gateway, isPlain)).connect(gateway);
         // the future of a socket that could not be created has another thread
         attempt.addListener(done -> PortCall.execute(router.loop.executor(), () -> attempted(gateway, attempt)));
     }

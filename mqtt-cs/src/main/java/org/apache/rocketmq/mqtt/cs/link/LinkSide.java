@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.link;
 
-import java.util.function.BooleanSupplier;
-import org.apache.rocketmq.mqtt.cs.Network;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.cs.EventLog;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.peer.PeerHandshake;
 import org.apache.rocketmq.mqtt.cs.peer.PeerTls;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +73,8 @@ public final class LinkSide {
 
     LinkHandshake newHandshake(Channel channel, LinkOutput output) {
         int version = tls == null ? LinkFrame.VERSION : LinkFrame.VERSION_WITH_TLS;
-        return new LinkHandshake(isFront, security, new LinkFrame.Hello(version, PeerHandshake.nonce(random)), channel, output);
+        return new LinkHandshake(
+                isFront, security, new LinkFrame.Hello(version, PeerHandshake.nonce(random)), channel, output);
     }
 
     /**

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.peer;
 
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
-import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -28,8 +26,10 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.Peers;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
 import org.apache.rocketmq.mqtt.cs.Blocking;
 import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -92,7 +92,8 @@ public final class PeerConnections implements Peers, AutoCloseable {
                     Category.FATAL, "node name: " + self + " (expected: 1.." + PeerFrame.MAX_NAME_BYTES + " bytes)");
         }
         EventLoop loop = network.newLoops(1, "mqtt-peer").next();
-        LinkContext context = new LinkContext(self, settings, meters, handlers, host.secrets(), loop, resolver, tls, this::allowsPlain);
+        LinkContext context = new LinkContext(
+                self, settings, meters, handlers, host.secrets(), loop, resolver, tls, this::allowsPlain);
         PendingPeers incoming = new PendingPeers(address -> meters.rejected(PeerMeters.Rejection.CROWDED, address, ""));
         ChannelFuture binding = new ServerBootstrap()
                 .group(loop)
@@ -101,7 +102,8 @@ public final class PeerConnections implements Peers, AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(context.pipeline(
-                        (called, channel) -> called.addToCalled(channel, context.allowsPlain()), (channel, decoder) -> new PeerServerHandler(context, incoming, channel, decoder)))
+                        (called, channel) -> called.addToCalled(channel, context.allowsPlain()),
+                        (channel, decoder) -> new PeerServerHandler(context, incoming, channel, decoder)))
                 .bind(settings.host(), settings.port());
         host.join(Blocking.endOf(binding));
         if (!binding.isSuccess()) {

@@ -62,8 +62,7 @@ abstract class PeerHandler extends ChannelInboundHandlerAdapter {
     final void completeHandshake(long nanos) {
         decoder.allowLargeFrames();
         Timers.cancel(timer);
-        timer = channel.eventLoop()
-                .scheduleWithFixedDelay(this::check, nanos, nanos, TimeUnit.NANOSECONDS);
+        timer = channel.eventLoop().scheduleWithFixedDelay(this::check, nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
     private void check() {

@@ -56,8 +56,8 @@ final class PeerLink {
         this.address = address;
         this.hostName = new HostName("gateway", address.host(), HostName.Resolver.SYSTEM);
         this.context = context;
-        this.bootstrap = bootstrap.handler(
-                context.pipeline(this::addTls, (created, decoder) -> new PeerClientHandler(context, this, created, decoder)));
+        this.bootstrap = bootstrap.handler(context.pipeline(
+                this::addTls, (created, decoder) -> new PeerClientHandler(context, this, created, decoder)));
         this.onConnected = onConnected;
     }
 
@@ -170,9 +170,11 @@ final class PeerLink {
             context.meters().links.down();
             LOG.info("peer={} address={} disconnected", name, address);
         }
-        // A gateway of 2.2.0 closes a call with TLS. Only the next attempt is plain, because that gateway may be upgraded
+        // A gateway of 2.2.0 closes a call with TLS. Only the next attempt is plain, because that gateway may be
+        // upgraded
         // before a later one. (PeerTlsTest#connectsWithAFormerGatewayInBothDirectionsDuringTheUpgrade)
-        isNextPlain = PeerTls.mayHaveCalledFormerRelease(handler.channel) && context.allowsPlain().getAsBoolean();
+        isNextPlain = PeerTls.mayHaveCalledFormerRelease(handler.channel)
+                && context.allowsPlain().getAsBoolean();
         if (isNextPlain) {
             open();
         } else {

@@ -67,6 +67,7 @@ public record PeerSettings(
     /** Omits the secret. */
     @Override
     public String toString() {
-        return "PeerSettings[" + host + ":" + port + " as " + advertised + (tls == null ? "" : ", own certificate") + "]";
+        return "PeerSettings[" + host + ":" + port + " as " + advertised + (tls == null ? "" : ", own certificate")
+                + "]";
     }
 }

@@ -93,7 +93,8 @@ public final class PeerTls {
                     .serverName(new SNIHostName(nameOf(derived))));
         } else {
             TlsIdentity loaded = Objects.requireNonNull(identity);
-            this.client = client(SslContextBuilder.forClient().keyManager(loaded.own()).trustManager(loaded.authorities()));
+            this.client = client(
+                    SslContextBuilder.forClient().keyManager(loaded.own()).trustManager(loaded.authorities()));
             if (accepted.optionalTls() != null) {
                 accept(secret);
             }
@@ -104,7 +105,8 @@ public final class PeerTls {
     }
 
     private SecretIdentity accept(String secret) throws SSLException, GeneralSecurityException {
-        SecretIdentity derived = SecretIdentity.derive(PURPOSE, ITERATIONS, secret, List.of(SecretIdentity.dnsName("link")));
+        SecretIdentity derived =
+                SecretIdentity.derive(PURPOSE, ITERATIONS, secret, List.of(SecretIdentity.dnsName("link")));
         derivedServers.put(
                 nameOf(derived),
                 server(SslContextBuilder.forServer(derived.key(), derived.certificate())
@@ -113,7 +115,8 @@ public final class PeerTls {
     }
 
     private static String nameOf(SecretIdentity derived) {
-        byte[] hash = Sha256.digest().digest(derived.certificate().getPublicKey().getEncoded());
+        byte[] hash =
+                Sha256.digest().digest(derived.certificate().getPublicKey().getEncoded());
         return HexFormat.of().formatHex(hash, 0, NAME_BYTES);
     }
 

@@ -69,11 +69,7 @@ abstract class FrontTestBase {
         settings.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0));
         List<String> gateways = ports.stream().map(port -> "127.0.0.1:" + port).toList();
         Front front = with(new Front(
-                Host.system(),
-                network,
-                new FrontSettings(settings.build(), gateways, security),
-                meters,
-                bufferBytes));
+                Host.system(), network, new FrontSettings(settings.build(), gateways, security), meters, bufferBytes));
         front.start();
         return front;
     }

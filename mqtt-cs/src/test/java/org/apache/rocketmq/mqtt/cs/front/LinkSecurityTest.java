@@ -4,16 +4,16 @@ package org.apache.rocketmq.mqtt.cs.front;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.embedded.FreePorts;
-import org.apache.rocketmq.mqtt.cs.ObservedNetwork;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
+import org.apache.rocketmq.mqtt.cs.ObservedNetwork;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 import org.apache.rocketmq.mqtt.cs.net.RawClient;
 import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
+import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,8 +42,8 @@ final class LinkSecurityTest extends FrontTestBase {
 
     @Test
     void acceptsTheOtherSecretDuringAChange() throws Exception {
-        EchoGateway gateway =
-                with(new EchoGateway(new LinkSecurity("the new secret", null, new AlsoAccepted(SECRET.secret(), null))));
+        EchoGateway gateway = with(
+                new EchoGateway(new LinkSecurity("the new secret", null, new AlsoAccepted(SECRET.secret(), null))));
 
         assertEcho(client(front(gateway)));
     }

@@ -3,8 +3,6 @@ package org.apache.rocketmq.mqtt.cs.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.cs.Network;
-import org.apache.rocketmq.mqtt.cs.ObservedNetwork;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -24,6 +22,8 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
+import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.cs.ObservedNetwork;
 import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
 import org.apache.rocketmq.mqtt.cs.peer.PeerHandshake;
 import org.junit.jupiter.api.Test;

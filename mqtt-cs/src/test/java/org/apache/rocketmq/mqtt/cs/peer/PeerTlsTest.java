@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.apache.rocketmq.mqtt.cs.ObservedNetwork;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -28,6 +26,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.cs.ObservedNetwork;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections between gateways over TLS. */
 final class PeerTlsTest {
@@ -142,7 +142,8 @@ final class PeerTlsTest {
         ObservedNetwork network = ObservedNetwork.withTls();
         PeerConnections one = node(network, meters, null);
         one.bind("first-gateway");
-        view.add("former", node(ObservedNetwork.ofFormerRelease(), meters2, null).bind("former"), 1);
+        view.add(
+                "former", node(ObservedNetwork.ofFormerRelease(), meters2, null).bind("former"), 1);
         one.follow(view);
 
         await().until(() -> meters2.count("mqtt_peer_rejected", "reason", "illegible") >= 3);

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.member;
 
-import org.apache.rocketmq.mqtt.common.internal.tls.SecretIdentity;
-import java.util.ArrayList;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,21 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyPair;
-import java.security.KeyPairGenerator;
-import java.security.SecureRandom;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.EdECPrivateKey;
-import java.security.spec.NamedParameterSpec;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
-import javax.security.auth.x500.X500Principal;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
+import org.apache.rocketmq.mqtt.common.internal.tls.SecretIdentity;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
@@ -51,7 +40,8 @@ public final class SecretCertificate {
         try {
             SecretIdentity derived = derive(secret, members);
             AtomicFile.writeSecret(key, pem("PRIVATE KEY", derived.key().getEncoded()));
-            AtomicFile.writeSecret(certificate, pem("CERTIFICATE", derived.certificate().getEncoded()));
+            AtomicFile.writeSecret(
+                    certificate, pem("CERTIFICATE", derived.certificate().getEncoded()));
         } catch (GeneralSecurityException e) {
             throw new GatewayException(
                     Category.FATAL, "this Java derives no key from clusterSecret (expected: metaTls=true): " + e, e);
@@ -71,7 +61,9 @@ public final class SecretCertificate {
         all.writeBytes(Files.readAllBytes(derived.trust()));
         try {
             if (!otherSecret.isEmpty()) {
-                all.writeBytes(pem("CERTIFICATE", derive(otherSecret, members).certificate().getEncoded()));
+                all.writeBytes(pem(
+                        "CERTIFICATE",
+                        derive(otherSecret, members).certificate().getEncoded()));
             }
             for (X509Certificate authority : authorities) {
                 all.writeBytes(pem("CERTIFICATE", authority.getEncoded()));

@@ -101,8 +101,10 @@ public record SecretIdentity(PrivateKey key, X509Certificate certificate) {
     private static byte[] encode(KeyPair pair, List<byte[]> hosts) throws GeneralSecurityException {
         byte[] algorithm = der(SEQUENCE, HexFormat.of().parseHex(OID_ED25519));
         byte[] name = new X500Principal("CN=clusterSecret").getEncoded();
-        byte[] names =
-                der(SEQUENCE, HexFormat.of().parseHex(OID_ALTERNATIVE_NAMES), der(OCTET_STRING, der(SEQUENCE, hosts.toArray(byte[][]::new))));
+        byte[] names = der(
+                SEQUENCE,
+                HexFormat.of().parseHex(OID_ALTERNATIVE_NAMES),
+                der(OCTET_STRING, der(SEQUENCE, hosts.toArray(byte[][]::new))));
         byte[] content = der(
                 SEQUENCE,
                 der(VERSION, der(INTEGER, new byte[] {2})),
