@@ -51,9 +51,16 @@ public final class EarlierRules {
             return Effect.NONE;
         }
         boolean onlyAllows = rules.stream().allMatch(Rule::allows);
-        return onlyAllows && rules.stream().anyMatch(rule -> Actions.BOTH.includes(rule.actions()))
+        return onlyAllows && rules.stream().anyMatch(EarlierRules::namesWhatWasOpen)
                 ? Effect.DENIES_THE_REST
                 : Effect.WRITTEN_OUT;
+    }
+
+    /** A rule for {@code $SYS/} was needed to see events. It was not meant to close the topics of the devices. */
+    private static boolean namesWhatWasOpen(Rule rule) {
+        TopicPattern pattern = rule.pattern();
+        return Actions.BOTH.includes(rule.actions())
+                && (pattern == null || !pattern.template.beginning().startsWith("$SYS/"));
     }
 
     private static List<Actions> undecidedBy(List<Rule> rules) {

@@ -110,6 +110,7 @@ final class TenantRulesTest {
             allow both topic=a;deny both topic=b,     WRITTEN_OUT,     true,  allow both
             deny purge,                               WRITTEN_OUT,     true,  allow both
             allow replay;allow partial,               WRITTEN_OUT,     true,  allow both
+            allow subscribe topic=$SYS/brokers/#,     WRITTEN_OUT,     true,  allow both
             deny subscribe,                           WRITTEN_OUT,     true,  allow publish
             allow both topic=a;deny both,             NONE,            false, ''
             allow subscribe topic=$SYS/#;allow both,  NONE,            true,  ''
