@@ -79,7 +79,7 @@ record StoredRules(Map<Tenant, String> byTenant, boolean areNew) {
             steps.add("stored lists of rules that keep their effect by a new last rule, such as allow both: "
                     + writtenOut + ". If a script saves such a list again, add that rule to its file");
         }
-        return steps;
+        return List.copyOf(steps);
     }
 
     /** The step of the upgrade for the scripts of a site with tenants. */

@@ -52,7 +52,9 @@ record Printer(PrintStream out) {
                             i,
                             lines.get(i)
                                     + cells.get(i)
-                                    + " ".repeat(Math.max(0, width - cells.get(i).length()))
+                                    + " "
+                                            .repeat(Math.max(
+                                                    0, width - cells.get(i).length()))
                                     + GAP);
                 }
             }

@@ -79,7 +79,7 @@ public final class RuleFileLog {
                 || kept.stream().mapToInt(row -> bytesOf(row.value())).sum() + bytes > MAX_BYTES_OF_ALL) {
             edits.add(new Edit(kept.removeFirst().name(), null));
         }
-        return edits;
+        return List.copyOf(edits);
     }
 
     private static int bytesOf(String text) {

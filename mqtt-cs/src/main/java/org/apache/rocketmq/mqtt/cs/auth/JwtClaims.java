@@ -64,7 +64,8 @@ final class JwtClaims {
     /** A token with an audience is only for the services that it names (RFC 7519 section 4.1.3). */
     private boolean hasOurAudience(JWTClaimsSet claims) {
         String expected = settings.audience();
-        boolean fits = expected.isEmpty() || expected.equals(JwtSettings.NONE)
+        boolean expectsNone = expected.isEmpty() || expected.equals(JwtSettings.NONE);
+        boolean fits = expectsNone
                 ? claims.getClaim(JWTClaimNames.AUDIENCE) == null
                 : claims.getAudience().contains(expected);
         // The signature is valid, so the cause may be the configuration, and then a whole fleet is refused.
