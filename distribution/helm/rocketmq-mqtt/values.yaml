@@ -85,7 +85,7 @@ autoscaler:
   connections: 20000
 
 networkPolicy:
-  # Without it and without metaTls, every pod of the cluster can change the metadata.
+  # Without it, every pod of the cluster can connect to the ports of members and gateways.
   enabled: true
   # Peers of a NetworkPolicy that may reach the console and the metrics; empty: all.
   adminFrom: []

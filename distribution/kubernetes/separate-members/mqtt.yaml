@@ -294,6 +294,10 @@ spec:
             - {name: MQTT_USERS_FILE, value: "none"}
             - name: MQTT_ADMIN_TOKEN
               valueFrom: {secretKeyRef: {name: "rocketmq-mqtt", key: adminToken}}
+            - name: MQTT_CLUSTER_SECRET
+              valueFrom: {secretKeyRef: {name: "rocketmq-mqtt", key: clusterSecret}}
+            - name: MQTT_OTHER_CLUSTER_SECRET
+              valueFrom: {secretKeyRef: {name: "rocketmq-mqtt", key: otherClusterSecret, optional: true}}
           ports:
             - {name: raft, containerPort: 8081}
             - {name: admin, containerPort: 9091}

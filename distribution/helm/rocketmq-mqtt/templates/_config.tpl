@@ -110,6 +110,10 @@ MQTT_{{ regexReplaceAll "([a-z0-9])([A-Z])" . "${1}_${2}" | upper }}
 {{- if eq .role "meta" }}
   {{- $fields = dict "POD_NAME" "metadata.name" }}
   {{- $own = dict "membersAddress" $members "metaExporterAddress" "0.0.0.0" "metaJavaOpts" $values.members.javaOptions }}
+  {{- $secrets = append $secrets "clusterSecret" }}
+  {{- if or $values.existingSecret (hasKey (include "mqtt.secretData" $root | fromJson) "otherClusterSecret") }}
+    {{- $optional = list "otherClusterSecret" }}
+  {{- end }}
 {{- else if eq .role "front" }}
   {{- $own = dict "frontGateways" (printf "%s-gateway:7002" $name) "exporterAddress" "0.0.0.0" "frontJavaOpts" $values.front.javaOptions }}
   {{- $secrets = append $secrets "frontSecret" }}

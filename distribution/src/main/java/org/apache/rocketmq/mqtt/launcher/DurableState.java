@@ -6,6 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -23,6 +26,7 @@ import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.config.Settings.MetadataChoice;
 import org.apache.rocketmq.mqtt.launcher.process.DataFolder;
 import org.apache.rocketmq.mqtt.launcher.process.Launch;
+import org.apache.rocketmq.mqtt.launcher.process.MemberSearch;
 import org.apache.rocketmq.mqtt.launcher.process.StartException;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.client.RatisNetwork;
@@ -72,9 +76,10 @@ record DurableState(
                 metadata = Metadata.embedded(
                         member.member(), choice.own().timing(), name, peerAddress, meters, scheduler, host);
             } else {
-                TlsFiles tls = node.map(ClusterNode::tls).or(choice::tls).orElse(null);
+                Iterator<Optional<TlsFiles>> tls =
+                        tlsOfGroups(choice, node, host).iterator();
                 metadata = Metadata.remote(
-                        () -> new RatisNetwork(tls, scheduler, host),
+                        () -> new RatisNetwork(tls.next().orElse(null), scheduler, host),
                         choice.groups(),
                         name,
                         peerAddress,
@@ -93,6 +98,36 @@ record DurableState(
         } catch (IOException | InterruptedException | RuntimeException e) {
             release(metadata, member, nodeFolder);
             throw failure(e, choice, metadata != null);
+        }
+    }
+
+    /** In the order of the groups. A group that is added to an earlier installation has TLS before the others. */
+    private static List<Optional<TlsFiles>> tlsOfGroups(MetadataChoice choice, Optional<ClusterNode> node, Host host)
+            throws InterruptedException {
+        if (!choice.hasMembersWithSecret()) {
+            return Collections.nCopies(
+                    choice.groups().size(), node.map(ClusterNode::tls).or(choice::tls));
+        }
+        Launch.step(where(choice));
+        Path folder = choice.nodeDirectory().resolve("meta-tls");
+        List<Optional<TlsFiles>> found = new ArrayList<>();
+        try {
+            TlsFiles derived = choice.secret().orElseThrow().tls(folder, choice.members());
+            for (List<String> members : choice.groups()) {
+                Optional<TlsFiles> tls = new MemberSearch(members, derived, host)
+                        .await(folder.resolve("group-" + found.size()), choice.patience());
+                if (tls.isEmpty()) {
+                    LOG.warn("members={} have no TLS: {}", members, MemberSearch.REMEDY);
+                }
+                found.add(tls);
+            }
+            return found;
+        } catch (IOException e) {
+            throw StartException.folder(folder + ": cannot be written to: " + e, e);
+        } catch (GatewayException e) {
+            throw e.category() == GatewayException.Category.RETRY
+                    ? StartException.unreachable(where(choice) + ": " + e.getMessage(), e)
+                    : e;
         }
     }
 

@@ -20,11 +20,11 @@ import org.apache.rocketmq.mqtt.launcher.config.PartitionSettings;
 import org.apache.rocketmq.mqtt.launcher.process.Commands;
 import org.apache.rocketmq.mqtt.launcher.process.DataFolder;
 import org.apache.rocketmq.mqtt.launcher.process.Folders;
+import org.apache.rocketmq.mqtt.launcher.process.MemberSearch;
 import org.apache.rocketmq.mqtt.launcher.process.NameCache;
 import org.apache.rocketmq.mqtt.launcher.process.NodeSearch;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.member.MembershipAdmin;
-import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -145,19 +145,24 @@ final class MembersMain implements Callable<Integer> {
 
     private MembershipAdmin admin() throws IOException {
         PartitionSettings partition = partition();
-        if (partition.nodes().isEmpty()) {
-            return admin(partition, partition.tls().orElse(null));
-        }
         Path folder = Files.createTempDirectory("members"); // the user of this command may not own the node's folders
         try {
-            return admin(partition, partition.nodes().get().tls(folder, partition.tls()));
+            return new MembershipAdmin(
+                    partition.members(), tls(partition, folder).orElse(null), PATIENCE, CATCH_UP, Host.system());
         } finally {
             FileSystemUtils.deleteRecursively(folder);
         }
     }
 
-    private static MembershipAdmin admin(PartitionSettings partition, @Nullable TlsFiles tls) {
-        return new MembershipAdmin(partition.members(), tls, PATIENCE, CATCH_UP, Host.system());
+    private static Optional<TlsFiles> tls(PartitionSettings partition, Path folder) throws IOException {
+        if (partition.nodes().isPresent()) {
+            return Optional.of(partition.nodes().get().tls(folder, partition.tls()));
+        }
+        if (partition.tls().isPresent() || partition.secret().isEmpty()) {
+            return partition.tls();
+        }
+        TlsFiles derived = partition.secret().get().tls(folder, partition.members());
+        return new MemberSearch(partition.members(), derived, Host.system()).ask();
     }
 
     private static String startAlone(MetaSettings member) throws IOException {

@@ -31,15 +31,14 @@ public final class MetaMain implements Launch.Part {
 
     private final MemberSettings settings;
     private final PrometheusMeters meters;
-    private final LocalMember member;
+    private final SeparateMember member;
     private final AdminServer admin;
     private final ThreadScheduler removals;
 
-    private MetaMain(MemberSettings settings, LocalMember member, PrometheusMeters meters) {
+    private MetaMain(MemberSettings settings, SeparateMember member, PrometheusMeters meters) {
         this.settings = settings;
         this.meters = meters;
         this.member = member;
-        member.member().measure(meters);
         this.admin = Listening.openPages(
                 settings.admin(),
                 settings.listen(),
@@ -57,13 +56,16 @@ public final class MetaMain implements Launch.Part {
     public static MetaMain start(MemberSettings settings) {
         settings.warnings().forEach(LOG::warn);
         new OwnName(settings.member().self()).await(Host.system());
-        LocalMember member = LocalMember.start(settings.member(), settings.listen(), Host.system());
         PrometheusMeters meters = new PrometheusMeters();
+        SeparateMember member = null;
         try {
+            member = SeparateMember.start(settings, meters, Host.system());
             return new MetaMain(settings, member, meters);
         } catch (RuntimeException e) {
+            if (member != null) {
+                member.close();
+            }
             meters.close();
-            member.close();
             throw StartException.of(e);
         }
     }
@@ -84,6 +86,7 @@ public final class MetaMain implements Launch.Part {
     public List<String> details() {
         List<String> lines = new ArrayList<>(List.of("version " + Version.text()));
         settings.warnings().forEach(warning -> lines.add("WARN " + warning));
+        member.warning().ifPresent(warning -> lines.add("WARN " + warning));
         return lines;
     }
 

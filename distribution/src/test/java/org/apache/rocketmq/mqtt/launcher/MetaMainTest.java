@@ -31,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Separate metadata members, and gateways that use them. */
 final class MetaMainTest {
 
+    private static final String SECRET = "the secret of a test";
+
     @TempDir
     Path folder = Path.of("");
 
@@ -46,10 +48,27 @@ final class MetaMainTest {
             try (Gateway second = Gateway.start(gateway("second", group))) {
                 assertThat(connect(second)).isTrue();
                 assertThat(page(second.adminAddress(), "/status").body())
-                        .contains("metadata ready members=[" + group + "]");
+                        .contains("metadata ready members=[" + group + "] over TLS");
             }
             assertThat(page(member.adminAddress(), "/status").body())
                     .contains("role=LEADER", "sessions=1", "connected=0");
+        }
+    }
+
+    @Test
+    void gatewayWithAnotherSecretIsRefused() throws Exception {
+        String self = FreePorts.address();
+        try (MetaMain member = MetaMain.start(alone("member", self))) {
+            Settings stranger = gateway("stranger", self, Map.of("MQTT_CLUSTER_SECRET", "another text of a test"));
+
+            StartException refused = catchThrowableOfType(
+                    StartException.class, () -> Gateway.start(stranger).close());
+
+            assertThat(refused.exitStatus()).isEqualTo(2);
+            assertThat(refused)
+                    .hasMessageStartingWith("clusterSecret: does not fit the certificate of " + self)
+                    .hasMessageNotContaining("of a test");
+            assertThat(member.details()).noneMatch(line -> line.startsWith("WARN"));
         }
     }
 
@@ -150,7 +169,7 @@ final class MetaMainTest {
     }
 
     private MemberSettings settings(String home, Map<String, String> environment) {
-        Map<String, String> all = new HashMap<>(Map.of("MQTT_META_EXPORTER_PORT", "0"));
+        Map<String, String> all = new HashMap<>(Map.of("MQTT_META_EXPORTER_PORT", "0", "MQTT_CLUSTER_SECRET", SECRET));
         all.putAll(environment);
         return MemberSettings.load(folder.resolve("no-conf"), folder.resolve(home), all);
     }
@@ -161,10 +180,8 @@ final class MetaMainTest {
 
     private Settings gateway(String home, String group, Map<String, String> environment) {
         Map<String, String> all = TestEnvironment.ofGateway(environment);
-        all.putAll(Map.of(
-                "MQTT_META_ADDR", group,
-                "MQTT_CLUSTER_SECRET", "the secret of a test",
-                "MQTT_CS_RPC_PORT", "0"));
+        all.putAll(Map.of("MQTT_META_ADDR", group, "MQTT_CS_RPC_PORT", "0"));
+        all.putIfAbsent("MQTT_CLUSTER_SECRET", SECRET);
         return Settings.load(folder.resolve("no-conf"), folder.resolve(home), all);
     }
 

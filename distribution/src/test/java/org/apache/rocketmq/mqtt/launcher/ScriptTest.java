@@ -312,7 +312,13 @@ final class ScriptTest {
     @Test
     @Tag("slow")
     void memberStartStatusStop() throws Exception {
-        Map<String, String> self = Map.of("MQTT_SELF_ADDRESS", FreePorts.address(), "MQTT_META_EXPORTER_PORT", "0");
+        Map<String, String> self = Map.of(
+                "MQTT_SELF_ADDRESS",
+                FreePorts.address(),
+                "MQTT_META_EXPORTER_PORT",
+                "0",
+                "MQTT_CLUSTER_SECRET",
+                "the secret of a test");
 
         Outcome started = start(Installation.MEMBER, self);
         assertThat(started.exitCode()).as(started.output()).isZero();

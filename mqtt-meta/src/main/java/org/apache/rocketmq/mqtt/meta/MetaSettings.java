@@ -56,6 +56,11 @@ public record MetaSettings(
         return new MetaSettings(self, members, directory, changed, tls, listenHost, isOfNode);
     }
 
+    /** A copy with other files for TLS. */
+    public MetaSettings withTls(@Nullable TlsFiles changed) {
+        return new MetaSettings(self, members, directory, timing, changed, listenHost, isOfNode);
+    }
+
     /** The host on which the member listens. Not for a member that is alone. */
     public String boundHost() {
         return listenHost.isEmpty() ? host(self) : listenHost;

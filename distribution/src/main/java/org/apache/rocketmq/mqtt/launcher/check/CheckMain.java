@@ -56,7 +56,7 @@ public final class CheckMain {
             return CONFIGURATION;
         }
         settings.warnings().forEach(out::println);
-        if (!checkRules(settings, out)) {
+        if (!checkRules(settings, out) || !checkMembers(settings, out)) {
             return CONFIGURATION;
         }
         if (printUpgradeSteps(settings, isIn(home, configuration), out)
@@ -80,6 +80,19 @@ public final class CheckMain {
                 .toAbsolutePath()
                 .normalize()
                 .startsWith(home.toAbsolutePath().normalize());
+    }
+
+    /** Returns false if separate members have another secret. */
+    private static boolean checkMembers(Settings settings, PrintStream out) {
+        try {
+            new MemberSteps(settings.metadata(), Host.system()).steps().forEach(out::println);
+        } catch (ConfigurationException e) {
+            e.faults().forEach(out::println);
+            return false;
+        } catch (IOException e) {
+            out.println("whether the members have TLS is not known: " + e);
+        }
+        return true;
     }
 
     /** Returns whether the metadata has shown that the site needs an upgrade. */

@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.internal.state.StoredForwards;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.ds.broker.OpenTopics;
 import org.apache.rocketmq.mqtt.launcher.config.Settings.MetadataChoice;
+import org.apache.rocketmq.mqtt.launcher.process.MemberSearch;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.ClusterState;
 import org.apache.rocketmq.mqtt.meta.command.Query;
@@ -85,10 +86,8 @@ record StoredSite(int format, List<Forward> legacyForwards, StoredRules rules, b
 
     private static <T> Optional<T> ofMembers(
             MetadataChoice choice, Path scratch, Host host, FolderTest folders, Reader<T> reader) throws IOException {
-        TlsFiles tls = choice.nodes().isPresent()
-                ? choice.nodes().get().tls(scratch, choice.tls())
-                : choice.tls().orElse(null);
-        PartitionSurvey survey = new PartitionSurvey(choice.members(), tls, host);
+        PartitionSurvey survey =
+                new PartitionSurvey(choice.members(), tls(choice, scratch, host).orElse(null), host);
         PartitionSurvey.Result members = survey.run();
         if (members.hasLeader()) {
             return reader.read(query -> survey.askLeader(members, query));
@@ -99,6 +98,14 @@ record StoredSite(int format, List<Forward> legacyForwards, StoredRules rules, b
             throw new IOException("the members " + String.join(",", choice.members()) + " have no leader");
         }
         return Optional.empty();
+    }
+
+    private static Optional<TlsFiles> tls(MetadataChoice choice, Path scratch, Host host) throws IOException {
+        if (choice.hasMembersWithSecret()) {
+            TlsFiles derived = choice.secret().orElseThrow().tls(scratch, choice.members());
+            return new MemberSearch(choice.members(), derived, host).ask();
+        }
+        return choice.nodes().isPresent() ? Optional.of(choice.nodes().get().tls(scratch, choice.tls())) : choice.tls();
     }
 
     private static Optional<StoredSite> of(Metadata metadata) throws IOException {

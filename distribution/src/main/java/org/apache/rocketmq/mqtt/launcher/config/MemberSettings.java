@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.config;
 
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -9,8 +8,17 @@ import java.util.Optional;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 
-/** Settings of a separate metadata member, with warnings to log at start. */
-public record MemberSettings(MetaSettings member, AdminSettings admin, ListenSettings listen, List<String> warnings) {
+/**
+ * Settings of a separate metadata member, with warnings to log at start.
+ *
+ * @param member has files for TLS only with {@code metaTls}
+ */
+public record MemberSettings(
+        MetaSettings member,
+        Optional<ClusterSecret> secret,
+        AdminSettings admin,
+        ListenSettings listen,
+        List<String> warnings) {
 
     /** The name of the member need not have an address yet; the start waits for it. */
     public static MemberSettings load(Path directory, Path home, Map<String, String> environment) {
@@ -37,11 +45,6 @@ public record MemberSettings(MetaSettings member, AdminSettings admin, ListenSet
         }
         SecretFiles.check(checked, List.of());
         checked.finish();
-        if (tls.isEmpty() && !isLoopback(self)) {
-            checked.warn(checked.where(MetaKeys.TLS) + ": false, and other hosts can reach " + self
-                    + ": EVERY HOST THAT REACHES THIS PORT CAN READ AND CHANGE ALL METADATA (expected: metaTls=true with metaTlsCertificate, metaTlsKey"
-                    + " and metaTlsTrust, or a network only for members and gateways)");
-        }
         return new MemberSettings(
                 new MetaSettings(
                         self,
@@ -49,14 +52,10 @@ public record MemberSettings(MetaSettings member, AdminSettings admin, ListenSet
                         checked.resolve(checked.get(MetaKeys.DIRECTORY)),
                         timing(checked),
                         tls.orElse(null)),
+                ClusterSecret.of(checked),
                 admin,
                 ListenSettings.ofMember(checked, self, admin),
                 checked.warnings());
-    }
-
-    private static boolean isLoopback(String self) {
-        InetSocketAddress address = new InetSocketAddress(MetaSettings.host(self), 0);
-        return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
     }
 
     static MetaSettings.Timing timing(Validation checked) {

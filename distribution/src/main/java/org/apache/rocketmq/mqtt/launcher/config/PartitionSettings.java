@@ -13,10 +13,11 @@ import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
  * How to reach the metadata group from a member or a gateway.
  *
  * @param members addresses of some of them
- * @param tls empty: no TLS, or that of {@code clusterSecret} if there are nodes
+ * @param tls the files of {@code metaTls}
  * @param nodes empty for separate members
  */
-public record PartitionSettings(List<String> members, Optional<TlsFiles> tls, Optional<NodeList> nodes) {
+public record PartitionSettings(
+        List<String> members, Optional<TlsFiles> tls, Optional<ClusterSecret> secret, Optional<NodeList> nodes) {
 
     /** @throws ConfigurationException with all faults */
     public static PartitionSettings load(Path directory, Path home, Map<String, String> environment) {
@@ -31,6 +32,6 @@ public record PartitionSettings(List<String> members, Optional<TlsFiles> tls, Op
             checked.missing(MetaKeys.SELF, "host:port of a member");
         }
         checked.finish();
-        return new PartitionSettings(List.copyOf(members), tls, nodes);
+        return new PartitionSettings(List.copyOf(members), tls, ClusterSecret.of(checked), nodes);
     }
 }

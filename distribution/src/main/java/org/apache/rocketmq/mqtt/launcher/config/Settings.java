@@ -72,7 +72,7 @@ public record Settings(
      *
      * @param members {@code host:port} of each member of the partition; empty: the metadata is inside the gateway
      * @param own the member inside the gateway; with a separate partition, only its {@link MetaSettings.Timing} apply
-     * @param tls to a separate partition; empty: no TLS
+     * @param tls the files of {@code metaTls}
      * @param patience how long to wait for the metadata at start
      * @param nodeName of this gateway; empty: the gateway generates a name and keeps it in {@code nodeDirectory}
      * @param nodeDirectory folder of this gateway only
@@ -83,6 +83,7 @@ public record Settings(
             List<String> members,
             MetaSettings own,
             Optional<TlsFiles> tls,
+            Optional<ClusterSecret> secret,
             Duration patience,
             String nodeName,
             Path nodeDirectory,
@@ -93,6 +94,11 @@ public record Settings(
         /** The members of the root, and then of each further partition. */
         public List<List<String>> groups() {
             return Stream.concat(Stream.of(members), furtherGroups.stream()).toList();
+        }
+
+        /** Whether the members are separate, and have no certificates of the operator. */
+        public boolean hasMembersWithSecret() {
+            return !isInside() && nodes.isEmpty() && tls.isEmpty();
         }
 
         public boolean isInside() {
@@ -221,6 +227,7 @@ public record Settings(
                 MetaSettings.alone(checked.resolve(checked.get(MetaKeys.DIRECTORY)))
                         .with(MemberSettings.timing(checked)),
                 tls,
+                ClusterSecret.of(checked),
                 checked.get(ClusterKeys.META_TIMEOUT),
                 checked.get(ClusterKeys.NODE_NAME),
                 checked.resolve(checked.get(ClusterKeys.NODE_DIRECTORY)),

@@ -183,19 +183,4 @@ final class ClusterTlsTest {
 
         assertRefused("MQTT_META_TLS_CERTIFICATE: node.pem (expected: not set, or metaTls=true)");
     }
-
-    @Test
-    void memberWithoutTlsOnAPublicAddressWarns() {
-        environment.put("MQTT_SELF_ADDRESS", "127.0.0.1:8081");
-        assertThat(member().warnings()).isEmpty();
-
-        environment.put("MQTT_SELF_ADDRESS", "0.0.0.0:8081");
-        assertThat(member().warnings())
-                .singleElement()
-                .asString()
-                .contains("metaTls", "metaTlsCertificate", "metaTlsKey", "metaTlsTrust", "0.0.0.0:8081");
-
-        metadata();
-        assertThat(member().warnings()).isEmpty();
-    }
 }

@@ -45,6 +45,7 @@ final class KubernetesManifestsTest {
         assertThat(gateway.warnings()).isEmpty();
         assertThat(member.get(MetaKeys.MEMBERS_ADDRESS)).hasSize(3).contains(member.get(MetaKeys.SELF));
         assertThat(gateway.metadata().members()).isEqualTo(member.get(MetaKeys.MEMBERS_ADDRESS));
+        assertThat(gateway.metadata().secret().orElseThrow().own()).isEqualTo(member.get(ClusterKeys.SECRET));
         assertThat(gateway.metadata().nodeName()).isEqualTo("mqtt-gateway-0");
         assertThat(front.front().gateways())
                 .containsExactly("mqtt-gateway:" + link.address().getPort());

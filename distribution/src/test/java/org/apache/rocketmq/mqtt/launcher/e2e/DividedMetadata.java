@@ -10,18 +10,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.apache.rocketmq.mqtt.launcher.MetaMain;
 import org.apache.rocketmq.mqtt.launcher.config.MemberSettings;
+import org.apache.rocketmq.mqtt.launcher.process.MemberSearch;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.client.RatisNetwork;
 import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
+import org.apache.rocketmq.mqtt.meta.member.SecretCertificate;
 import org.springframework.util.FileSystemUtils;
 
 /** A root that takes over the metadata of a gateway, and further groups, each with one member in this JVM. */
@@ -43,8 +47,13 @@ final class DividedMetadata implements AutoCloseable {
 
     private void start() {
         for (int group = 0; group < homes.size(); group++) {
-            Map<String, String> environment =
-                    Map.of("MQTT_SELF_ADDRESS", addresses.get(group), "MQTT_META_EXPORTER_PORT", "0");
+            Map<String, String> environment = Map.of(
+                    "MQTT_SELF_ADDRESS",
+                    addresses.get(group),
+                    "MQTT_META_EXPORTER_PORT",
+                    "0",
+                    "MQTT_CLUSTER_SECRET",
+                    MetaGroup.SECRET);
             members.add(MetaMain.start(
                     MemberSettings.load(homes.get(group).resolve("no-conf"), homes.get(group), environment)));
         }
@@ -60,9 +69,16 @@ final class DividedMetadata implements AutoCloseable {
     void divide(String node) throws IOException, InterruptedException {
         Host host = Host.system();
         CountingMeters meters = new CountingMeters();
+        TlsFiles derived = SecretCertificate.write(homes.getFirst().resolve("tls"), MetaGroup.SECRET, addresses);
+        Iterator<String> next = addresses.iterator();
         try (ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
                 Metadata metadata = Metadata.remote(
-                        () -> new RatisNetwork(null, scheduler, host),
+                        () -> new RatisNetwork(
+                                new MemberSearch(List.of(next.next()), derived, host)
+                                        .ask()
+                                        .orElse(null),
+                                scheduler,
+                                host),
                         addresses.stream().map(List::of).toList(),
                         node,
                         "",

@@ -28,9 +28,14 @@ final class MemberProcess extends PartProcess {
     private static Map<String, String> keys(
             String self, List<String> members, Map<String, String> more, int adminPort) {
         Map<String, String> environment = new HashMap<>(Map.of(
-                "MQTT_SELF_ADDRESS", self,
-                "MQTT_MEMBERS_ADDRESS", String.join(",", members),
-                "MQTT_META_EXPORTER_PORT", Integer.toString(adminPort)));
+                "MQTT_CLUSTER_SECRET",
+                MetaGroup.SECRET,
+                "MQTT_SELF_ADDRESS",
+                self,
+                "MQTT_MEMBERS_ADDRESS",
+                String.join(",", members),
+                "MQTT_META_EXPORTER_PORT",
+                Integer.toString(adminPort)));
         environment.putAll(more);
         return environment;
     }

@@ -17,6 +17,8 @@ import org.apache.rocketmq.mqtt.launcher.config.MemberSettings;
 /** Metadata members in this JVM. Tests that kill members use {@link MemberProcesses}. For one thread. */
 final class MetaGroup implements AutoCloseable {
 
+    static final String SECRET = "the secret of a test";
+
     private static final int PATIENCE_SECONDS = 60;
 
     private final List<MetaMain> members = new ArrayList<>();
@@ -55,6 +57,7 @@ final class MetaGroup implements AutoCloseable {
 
     private void add(Path home, String self) {
         Map<String, String> environment = new HashMap<>(timing);
+        environment.put("MQTT_CLUSTER_SECRET", SECRET);
         environment.put("MQTT_SELF_ADDRESS", self);
         environment.put("MQTT_MEMBERS_ADDRESS", String.join(",", addresses));
         environment.put("MQTT_META_EXPORTER_PORT", "0");
@@ -69,7 +72,7 @@ final class MetaGroup implements AutoCloseable {
     static Map<String, String> keys(List<String> addresses, Map<String, String> timing) {
         Map<String, String> keys = new HashMap<>(timing);
         keys.put("MQTT_META_ADDR", String.join(",", addresses));
-        keys.put("MQTT_CLUSTER_SECRET", "the secret of a test");
+        keys.put("MQTT_CLUSTER_SECRET", SECRET);
         keys.put("MQTT_CS_RPC_PORT", "0");
         return keys;
     }

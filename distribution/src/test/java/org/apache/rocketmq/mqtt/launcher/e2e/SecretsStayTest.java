@@ -30,6 +30,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
+import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.launcher.Gateway;
 import org.apache.rocketmq.mqtt.launcher.config.SecretVariables;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
@@ -95,7 +97,14 @@ final class SecretsStayTest {
     @Test
     void neverLogsASecret(@TempDir Path folder) throws Exception {
         String nameServer = RocketMqUnderTest.nameServer();
-        try (MetaGroup group = MetaGroup.start(folder, 1, Map.of())) {
+        // With these certificates, a gateway with another secret gets as far as the other gateways.
+        TlsFiles files = TestAuthority.in(folder, "cluster").issue("node");
+        Map<String, String> certificates = Map.of(
+                "MQTT_META_TLS", "true",
+                "MQTT_META_TLS_CERTIFICATE", files.certificate().toString(),
+                "MQTT_META_TLS_KEY", files.key().toString(),
+                "MQTT_META_TLS_TRUST", files.trust().toString());
+        try (MetaGroup group = MetaGroup.start(folder, 1, certificates)) {
             Map<String, String> keys = new HashMap<>(group.keys());
             keys.putAll(secrets);
             keys.put("MQTT_AUTH", "hmac");

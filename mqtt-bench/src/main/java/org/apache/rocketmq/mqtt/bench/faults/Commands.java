@@ -35,6 +35,7 @@ record Commands(
     private static final String RULES = "allow replay\nallow subscribe topic=" + ReceiptLoad.RECEIPTS
             + "\nallow subscribe topic=" + StayingDevices.OFFLINE_EVENTS + "\nallow both\n";
 
+    private static final String CLUSTER_SECRET = "of-this-run-only";
     private static final String FRONT_SECRET = "front-of-this-run-only";
 
     Path home(Node node) {
@@ -208,6 +209,7 @@ record Commands(
             case META -> {
                 values.put("MQTT_SELF_ADDRESS", layout.name(node, Port.SERVICE));
                 values.put("MQTT_MEMBERS_ADDRESS", addresses(layout.groupOf(node)));
+                values.put("MQTT_CLUSTER_SECRET", CLUSTER_SECRET);
                 values.put("MQTT_META_EXPORTER_ADDRESS", layout.address(node));
                 values.put("MQTT_META_EXPORTER_PORT", Integer.toString(layout.port(Port.PAGES)));
                 values.put("MQTT_ADMIN_OPEN", "true");
@@ -228,7 +230,7 @@ record Commands(
                 // a gateway may start while another process is down
                 values.put("MQTT_META_TIMEOUT_MS", "60000");
                 values.put("MQTT_NAME_SERVER_TIMEOUT_MS", "60000");
-                values.put("MQTT_CLUSTER_SECRET", "of-this-run-only");
+                values.put("MQTT_CLUSTER_SECRET", CLUSTER_SECRET);
                 if (layout.hasFront()) {
                     values.put("MQTT_FRONT_LINK_PORT", Integer.toString(layout.port(Port.SERVICE)));
                     values.put("MQTT_FRONT_SECRET", FRONT_SECRET);

@@ -2,6 +2,8 @@
 package org.apache.rocketmq.mqtt.bench.load;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,9 +24,12 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.meta.MetaSettings.Timing;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.client.RatisNetwork;
+import org.apache.rocketmq.mqtt.meta.member.SecretCertificate;
+import org.jspecify.annotations.Nullable;
 
 /** Loads running metadata members through the clients that gateways use, without gateways and RocketMQ. */
 public final class MetadataLoadTest implements Scenario {
@@ -98,9 +103,10 @@ public final class MetadataLoadTest implements Scenario {
             List<List<String>> groups = Arrays.stream(options.get("members").split(";", -1))
                     .map(members -> List.of(members.split(",", -1)))
                     .toList();
+            TlsFiles tls = tls(groups.getFirst());
             for (int i = 0; i < options.number("gateways"); i++) {
                 Metadata gateway = Metadata.remote(
-                        () -> new RatisNetwork(null, scheduler, host),
+                        () -> new RatisNetwork(tls, scheduler, host),
                         groups,
                         "bench-" + i,
                         "",
@@ -117,6 +123,19 @@ public final class MetadataLoadTest implements Scenario {
                     leaders.add(MemberTimes.of(Long.parseLong(pid)));
                 }
             }
+        }
+
+        /** Null without a secret, for members without TLS. The secret is no option, because other users see arguments. */
+        private static @Nullable TlsFiles tls(List<String> members) throws IOException {
+            String secret = System.getenv("MQTT_CLUSTER_SECRET");
+            if (secret == null) {
+                return null;
+            }
+            Path folder = Files.createTempDirectory("meta-load");
+            TlsFiles files = SecretCertificate.write(folder, secret, members);
+            List.of(folder, files.key(), files.certificate())
+                    .forEach(path -> path.toFile().deleteOnExit());
+            return files;
         }
 
         void measure(String step, Report report) throws IOException, InterruptedException {

@@ -18,6 +18,8 @@ import org.apache.rocketmq.mqtt.common.process.ChildProcess;
 final class Distribution {
     static final String HOST = "127.0.0.1";
 
+    private static final String CLUSTER_SECRET = "the-cluster-secret-of-this-run-only";
+
     enum Script {
         GATEWAY("mqtt.sh", "gateway"),
         META("meta.sh", "meta"),
@@ -132,6 +134,7 @@ final class Distribution {
         Map<String, String> variables = new HashMap<>(further);
         variables.put("MQTT_SELF_ADDRESS", address);
         variables.put("MQTT_MEMBERS_ADDRESS", address);
+        variables.put("MQTT_CLUSTER_SECRET", CLUSTER_SECRET);
         variables.put("MQTT_META_JAVA_OPTS", "-Xms128m -Xmx512m" + Processes.NO_ARCHIVE);
         variables.put("MQTT_META_EXPORTER_PORT", ports.get(1).toString());
         begin(processes, "meta", Script.META, variables).awaitReady();
@@ -144,7 +147,7 @@ final class Distribution {
                 "MQTT_NODE_NAME",
                 name,
                 "MQTT_CLUSTER_SECRET",
-                "the-cluster-secret-of-this-run-only",
+                CLUSTER_SECRET,
                 "MQTT_CS_RPC_PORT",
                 Integer.toString(peerPort),
                 "MQTT_PEER_BIND_ADDRESS",

@@ -27,6 +27,9 @@ public final class MemberFiles implements AutoCloseable {
     /** A restore adds this file. The next start then takes its members from the configuration, and deletes the file. */
     public static final String RESTORED = "restored";
 
+    /** Tells whether the group of a separate member has TLS. It is in no backup, and a restore removes it. */
+    public static final String LINKS = "links";
+
     private static final int ATTEMPTS = 20;
 
     private final SortedMap<Path, InputStream> files = new TreeMap<>();
@@ -134,7 +137,14 @@ public final class MemberFiles implements AutoCloseable {
     /** Whether a member has written this entry of its folder. The folder may also contain files of others. */
     public static boolean isOwn(Path entry) {
         String name = String.valueOf(entry.getFileName());
-        return List.of("raft", RESTORED, PartitionFile.FILE, SystemTimes.FILE, JoinFile.FILE, DamagedFiles.FOLDER)
+        return List.of(
+                                "raft",
+                                RESTORED,
+                                LINKS,
+                                PartitionFile.FILE,
+                                SystemTimes.FILE,
+                                JoinFile.FILE,
+                                DamagedFiles.FOLDER)
                         .contains(name)
                 || name.matches("state(\\..*)?");
     }

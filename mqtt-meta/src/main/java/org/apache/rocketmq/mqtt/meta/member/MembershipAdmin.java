@@ -288,8 +288,8 @@ public final class MembershipAdmin {
             if (host.nanos() - deadline > 0) {
                 throw new GatewayException(
                         Category.RETRY,
-                        "no leader (expected: most of the members run; " + answers.size() + " of "
-                                + String.join(",", known) + " answer)");
+                        "no leader (expected: most of the members run, with the same clusterSecret; " + answers.size()
+                                + " of " + String.join(",", known) + " answer)");
             }
             host.sleep(Duration.ofMillis(PAUSE_MILLIS));
         }

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -159,11 +160,17 @@ public final class PartitionAdminClient {
 
     /** Also includes members without a partition. {@code restPatience} is the time for the others after a first answer. */
     Map<String, Optional<PartitionInfo>> askAll(Collection<String> addresses, Duration restPatience) {
+        return askAll(addresses, restPatience, (_, _) -> {});
+    }
+
+    /** @param failures learns why a member has not answered, on any thread */
+    Map<String, Optional<PartitionInfo>> askAll(
+            Collection<String> addresses, Duration restPatience, BiConsumer<String, IOException> failures) {
         Map<String, Optional<PartitionInfo>> answers = new ConcurrentHashMap<>();
         BlockingQueue<Boolean> ends = new ArrayBlockingQueue<>(addresses.size() + 1);
         for (String address : addresses) {
             ExecutorService thread = host.newPool("mqtt-meta-inquiry", 1, 1);
-            thread.execute(() -> ends.add(ask(address, answers)));
+            thread.execute(() -> ends.add(ask(address, answers, failures)));
             thread.shutdown();
         }
         long rest = patience.toNanos();
@@ -180,12 +187,14 @@ public final class PartitionAdminClient {
         return Map.copyOf(answers);
     }
 
-    private boolean ask(String address, Map<String, Optional<PartitionInfo>> answers) {
+    private boolean ask(
+            String address, Map<String, Optional<PartitionInfo>> answers, BiConsumer<String, IOException> failures) {
         try {
             answers.put(address, ask(address));
             return true;
         } catch (IOException e) {
             LOG.debug("no answer about the group of member={}", address, e);
+            failures.accept(address, e);
             return false;
         }
     }

@@ -291,7 +291,7 @@ final class PartitionFinder {
             Set<String> silent = new TreeSet<>(others());
             silent.removeAll(answers.keySet());
             return wait("a new group begins when all of " + settings.listKey() + " run; "
-                    + (settings.isOfNode()
+                    + (settings.tls() != null || settings.isOfNode()
                             ? PartitionSurvey.noAnswerFrom(silent)
                             : "no answer from " + String.join(",", silent)));
         }

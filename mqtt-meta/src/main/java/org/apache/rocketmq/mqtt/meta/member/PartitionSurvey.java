@@ -2,14 +2,18 @@
 package org.apache.rocketmq.mqtt.meta.member;
 
 import java.io.IOException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
@@ -37,9 +41,15 @@ public final class PartitionSurvey {
 
     /**
      * @param silent the addresses without an answer
+     * @param untrusted the silent addresses with a certificate that this process refuses
      * @param partitions the answers of the members that belong to a partition, by their address
      */
-    public record Result(List<String> silent, Map<String, PartitionInfo> partitions) {
+    public record Result(List<String> silent, List<String> untrusted, Map<String, PartitionInfo> partitions) {
+
+        /** Whether a member that belongs to a partition has answered. */
+        public boolean hasAnswer() {
+            return !partitions.isEmpty();
+        }
 
         /** Whether a member leads, or knows one that does. */
         public boolean hasLeader() {
@@ -76,11 +86,18 @@ public final class PartitionSurvey {
     }
 
     public Result run() {
-        Map<String, Optional<PartitionInfo>> answers = partitionAdmin.askAll(addresses, REST_PATIENCE);
+        Set<String> untrusted = ConcurrentHashMap.newKeySet();
+        Map<String, Optional<PartitionInfo>> answers =
+                partitionAdmin.askAll(addresses, REST_PATIENCE, (address, fault) -> {
+                    if (Stages.causesOf(fault).anyMatch(CertificateException.class::isInstance)) {
+                        untrusted.add(address);
+                    }
+                });
         return new Result(
                 addresses.stream()
                         .filter(address -> !answers.containsKey(address))
                         .toList(),
+                addresses.stream().filter(untrusted::contains).toList(),
                 PartitionAdminClient.present(answers));
     }
 

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.config;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.meta.member.SecretCertificate;
+
+/**
+ * The secrets from which the TLS of separate members derives.
+ *
+ * @param other accepted too while the secret changes; may be empty
+ */
+public record ClusterSecret(String own, String other) {
+
+    /** Empty without {@code clusterSecret}. */
+    static Optional<ClusterSecret> of(Validation checked) {
+        return checked.find(ClusterKeys.SECRET)
+                .map(secret -> new ClusterSecret(secret, checked.get(ClusterKeys.OTHER_SECRET)));
+    }
+
+    /** Writes the key and the certificates to a folder. The certificate is valid for the hosts of the members. */
+    public TlsFiles tls(Path folder, List<String> members) throws IOException {
+        TlsFiles derived = SecretCertificate.write(folder, own, members);
+        return new TlsFiles(
+                derived.certificate(), derived.key(), SecretCertificate.trustAlso(derived, other, members, List.of()));
+    }
+
+    /** Without the secrets. */
+    @Override
+    public String toString() {
+        return "ClusterSecret";
+    }
+}
