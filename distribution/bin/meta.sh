@@ -28,8 +28,9 @@ usage: meta.sh start [--foreground]
   restore       restores a backup while the member is stopped, and keeps what it replaces under another name
     --metadata-only  restores only the metadata, for example from the backup of another member
 
-Set selfAddress and membersAddress in conf/meta.conf before the first start. A node of clusterNodes contains its
-member: start it with mqtt.sh, and use this script only for members, backup and restore.
+Set selfAddress and membersAddress in conf/meta.conf before the first start, and the clusterSecret of the gateways in
+conf/service.conf. A node of clusterNodes contains its member: start it with mqtt.sh, and use this script only for
+members, backup and restore.
 
 environment:
   MQTT_HOME             folder of conf/, logs/, data/ and run/ (default: the installation folder);

@@ -24,7 +24,7 @@ public final class MemberSearch {
     /** What an operator does about a group without TLS. */
     public static final String REMEDY =
             "give each member the clusterSecret of the gateways. When the upgrade is finished,"
-                    + " stop all gateways, then all members, and start them again: docs/operation/upgrade.md";
+                    + " stop all gateways, then all members, and start them again: docs/operation/cluster.md";
 
     private static final Duration PAUSE = Duration.ofMillis(500);
 
