@@ -44,8 +44,13 @@ public final class RaftSetup {
     private static final Logger CHANNEL_LOG =
             Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl");
 
+    /** It would print a stack trace each time that a process finds out whether this member has TLS. */
+    private static final Logger CONNECTION_LOG =
+            Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty.NettyServerTransport.connections");
+
     static {
         CHANNEL_LOG.setLevel(Level.SEVERE);
+        CONNECTION_LOG.setLevel(Level.WARNING);
     }
 
     private RaftSetup() {}
