@@ -5,7 +5,6 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
-import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
 import org.apache.rocketmq.mqtt.launcher.config.MemberSettings;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
@@ -33,7 +32,6 @@ public final class MetaMain implements Launch.Part {
     private final PrometheusMeters meters;
     private final SeparateMember member;
     private final AdminServer admin;
-    private final ThreadScheduler removals;
 
     private MetaMain(MemberSettings settings, SeparateMember member, PrometheusMeters meters) {
         this.settings = settings;
@@ -45,7 +43,6 @@ public final class MetaMain implements Launch.Part {
                 new AdminServer.Pages(
                         meters::scrape, member::readiness, () -> "version " + Version.text() + "\n" + member.status()),
                 meters);
-        this.removals = RemovalsAtStart.ofMember(settings.member(), Host.system());
     }
 
     /**
@@ -92,7 +89,6 @@ public final class MetaMain implements Launch.Part {
 
     @Override
     public void close() {
-        removals.close();
         admin.close();
         member.close();
         meters.close();

@@ -42,6 +42,9 @@ final class SeparateMember implements AutoCloseable {
     private volatile LocalMember member;
     private boolean isClosed; // guarded by this
 
+    /** Talks to the leader with or without TLS, like the member. Guarded by this. */
+    private ThreadScheduler removals;
+
     /** When the member last knew a leader, or asked the others, by {@link Host#nanos}. For the own thread. */
     private long calmAt;
 
@@ -53,6 +56,7 @@ final class SeparateMember implements AutoCloseable {
         this.host = host;
         this.member = LocalMember.start(chosen, settings.listen(), host);
         member.member().measure(meters);
+        this.removals = RemovalsAtStart.ofMember(chosen, host);
         this.thread = host.newScheduler("mqtt-meta-tls");
         this.calmAt = host.nanos();
     }
@@ -107,10 +111,12 @@ final class SeparateMember implements AutoCloseable {
         }
         MetaSettings changed = choice.change();
         LOG.info("the member starts anew, like the rest of its group: tls={}", !choice.isPlain());
+        removals.close();
         member.close();
         try {
             member = LocalMember.start(changed, settings.listen(), host);
             member.member().measure(meters);
+            removals = RemovalsAtStart.ofMember(changed, host);
         } catch (StartException e) {
             LOG.error("the member cannot start anew: {}", e.getMessage());
             Launch.broken(e);
@@ -152,6 +158,7 @@ final class SeparateMember implements AutoCloseable {
         } finally {
             isClosed = true;
             thread.close();
+            removals.close();
             member.close();
         }
     }
