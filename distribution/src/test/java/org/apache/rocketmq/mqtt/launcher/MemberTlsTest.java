@@ -70,6 +70,15 @@ final class MemberTlsTest {
         assertThat(check("another secret of a test")).contains("clusterSecret: does not fit", "exit code 2");
     }
 
+    /** Lists differ for a further group, and while a member or a node is added or replaced. */
+    @Test
+    void memberAndGatewayMayListOtherHosts() throws Exception {
+        startReady(0);
+        TlsFiles other = new ClusterSecret(SECRET, "").tls(folder.resolve("other"), List.of("other.example:8081"));
+
+        assertThat(new MemberSearch(addresses, other, host).await(folder.resolve("mark"), PATIENCE)).isPresent();
+    }
+
     @Test
     void memberAcceptsTheOtherSecretWhileItChanges() throws Exception {
         start(0, Map.of("MQTT_OTHER_CLUSTER_SECRET", "the next secret of a test"));

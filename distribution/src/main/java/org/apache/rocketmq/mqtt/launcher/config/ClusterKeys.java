@@ -34,7 +34,7 @@ final class ClusterKeys {
                                     + " with clusterNodes",
                             Syntax.longTextOrNone(SECRET_LENGTH).parser()))
             .describe(
-                    "Secret that all gateways of the cluster share, such as the output of `openssl rand -hex 32`; needed with `metaAddr` or `clusterNodes`.");
+                    "Secret that all gateways and separate members share, such as the output of `openssl rand -hex 32`; needed with `metaAddr` or `clusterNodes`.");
     static final Key<String> OTHER_SECRET = GATEWAYS.secret("otherClusterSecret", SECRET.syntax())
             .describe("Secret that is accepted too while `clusterSecret` changes; see docs/operation/recovery.md.");
     static final Key<Boolean> TLS_OPTIONAL = GATEWAYS.key("clusterTlsOptional", "false", Syntax.flag())

@@ -133,7 +133,7 @@ public final class MetadataLoadTest implements Scenario {
             }
             Path folder = Files.createTempDirectory("meta-load");
             TlsFiles files = SecretCertificate.write(folder, secret, members);
-            List.of(folder, files.key(), files.certificate())
+            List.of(folder, files.key(), files.certificate(), files.trust())
                     .forEach(path -> path.toFile().deleteOnExit());
             return files;
         }

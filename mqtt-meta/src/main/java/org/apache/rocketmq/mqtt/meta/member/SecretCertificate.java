@@ -30,23 +30,25 @@ public final class SecretCertificate {
     private SecretCertificate() {}
 
     /**
-     * Writes the key and the certificate to a folder, for its owner only.
+     * Writes the key, the certificate and its authority to a folder, for its owner only.
      *
      * @param members the addresses for which the certificate is valid
      */
     public static TlsFiles write(Path folder, String secret, List<String> members) throws IOException {
         Path key = Files.createDirectories(folder).resolve("key.pem");
         Path certificate = folder.resolve("certificate.pem");
+        Path authority = folder.resolve("authority.pem");
         try {
             SecretIdentity derived = derive(secret, members);
             AtomicFile.writeSecret(key, pem("PRIVATE KEY", derived.key().getEncoded()));
             AtomicFile.writeSecret(
                     certificate, pem("CERTIFICATE", derived.certificate().getEncoded()));
+            AtomicFile.writeSecret(authority, pem("CERTIFICATE", derived.authority().getEncoded()));
         } catch (GeneralSecurityException e) {
             throw new GatewayException(
                     Category.FATAL, "this Java derives no key from clusterSecret (expected: metaTls=true): " + e, e);
         }
-        return new TlsFiles(certificate, key, certificate);
+        return new TlsFiles(certificate, key, authority);
     }
 
     /**
@@ -63,7 +65,7 @@ public final class SecretCertificate {
             if (!otherSecret.isEmpty()) {
                 all.writeBytes(pem(
                         "CERTIFICATE",
-                        derive(otherSecret, members).certificate().getEncoded()));
+                        derive(otherSecret, members).authority().getEncoded()));
             }
             for (X509Certificate authority : authorities) {
                 all.writeBytes(pem("CERTIFICATE", authority.getEncoded()));

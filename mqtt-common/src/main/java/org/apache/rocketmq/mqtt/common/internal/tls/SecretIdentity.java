@@ -25,8 +25,11 @@ import javax.security.auth.x500.X500Principal;
 /**
  * A TLS identity that derives from a secret. All processes with the secret get the same Ed25519 key, and trust only that
  * key. The JDK cannot write certificates, so this class encodes one (RFC 5280, RFC 8410).
+ *
+ * @param authority has the same key, and vouches for the certificates of all processes. Their lists of hosts may differ,
+ *     and the JDK accepts another certificate than the trusted one only from an authority
  */
-public record SecretIdentity(PrivateKey key, X509Certificate certificate) {
+public record SecretIdentity(PrivateKey key, X509Certificate certificate, X509Certificate authority) {
 
     private static final String ALGORITHM = "Ed25519";
 
@@ -46,6 +49,9 @@ public record SecretIdentity(PrivateKey key, X509Certificate certificate) {
     private static final String OID_ED25519 = "06032b6570";
     private static final String OID_ALTERNATIVE_NAMES = "0603551d11";
 
+    /** The critical extension basicConstraints, with cA set. */
+    private static final String IS_AUTHORITY = "300f0603551d130101ff040530030101ff";
+
     /**
      * @param purpose each purpose gets another key from the same secret
      * @param iterations of PBKDF2, which slow down each guess of the secret. All processes need the same number
@@ -54,8 +60,12 @@ public record SecretIdentity(PrivateKey key, X509Certificate certificate) {
     public static SecretIdentity derive(String purpose, int iterations, String secret, List<byte[]> hosts)
             throws GeneralSecurityException {
         KeyPair pair = keyPair(purpose, iterations, secret);
-        return new SecretIdentity(pair.getPrivate(), (X509Certificate) CertificateFactory.getInstance("X.509")
-                .generateCertificate(new ByteArrayInputStream(encode(pair, hosts))));
+        byte[] names = der(
+                SEQUENCE,
+                HexFormat.of().parseHex(OID_ALTERNATIVE_NAMES),
+                der(OCTET_STRING, der(SEQUENCE, hosts.toArray(byte[][]::new))));
+        return new SecretIdentity(
+                pair.getPrivate(), sign(pair, names), sign(pair, HexFormat.of().parseHex(IS_AUTHORITY)));
     }
 
     public static byte[] dnsName(String name) {
@@ -98,13 +108,9 @@ public record SecretIdentity(PrivateKey key, X509Certificate certificate) {
         }
     }
 
-    private static byte[] encode(KeyPair pair, List<byte[]> hosts) throws GeneralSecurityException {
+    private static X509Certificate sign(KeyPair pair, byte[] extension) throws GeneralSecurityException {
         byte[] algorithm = der(SEQUENCE, HexFormat.of().parseHex(OID_ED25519));
         byte[] name = new X500Principal("CN=clusterSecret").getEncoded();
-        byte[] names = der(
-                SEQUENCE,
-                HexFormat.of().parseHex(OID_ALTERNATIVE_NAMES),
-                der(OCTET_STRING, der(SEQUENCE, hosts.toArray(byte[][]::new))));
         byte[] content = der(
                 SEQUENCE,
                 der(VERSION, der(INTEGER, new byte[] {2})),
@@ -114,11 +120,13 @@ public record SecretIdentity(PrivateKey key, X509Certificate certificate) {
                 der(SEQUENCE, der(UTC_TIME, ascii("700101000000Z")), der(GENERALIZED_TIME, ascii("99991231235959Z"))),
                 name,
                 pair.getPublic().getEncoded(),
-                der(EXTENSIONS, der(SEQUENCE, names)));
+                der(EXTENSIONS, der(SEQUENCE, extension)));
         Signature signature = Signature.getInstance(ALGORITHM);
         signature.initSign(pair.getPrivate());
         signature.update(content);
-        return der(SEQUENCE, content, algorithm, der(BIT_STRING, new byte[] {0}, signature.sign()));
+        byte[] signed = der(SEQUENCE, content, algorithm, der(BIT_STRING, new byte[] {0}, signature.sign()));
+        return (X509Certificate)
+                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(signed));
     }
 
     /** A tag, the length, and the parts. */
