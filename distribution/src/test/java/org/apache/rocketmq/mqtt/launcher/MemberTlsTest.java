@@ -76,7 +76,8 @@ final class MemberTlsTest {
         startReady(0);
         TlsFiles other = new ClusterSecret(SECRET, "").tls(folder.resolve("other"), List.of("other.example:8081"));
 
-        assertThat(new MemberSearch(addresses, other, host).await(folder.resolve("mark"), PATIENCE)).isPresent();
+        assertThat(new MemberSearch(addresses, other, host).await(folder.resolve("mark"), PATIENCE))
+                .isPresent();
     }
 
     @Test

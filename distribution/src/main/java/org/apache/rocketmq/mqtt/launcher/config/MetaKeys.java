@@ -42,7 +42,8 @@ final class MetaKeys {
     static final KeySection META_TLS_FILES = new KeySection(META, "TLS to metadata members");
     static final Key<Boolean> TLS = META_TLS_FILES
             .key("metaTls", "false", Syntax.flag())
-            .describe("Whether TLS to members uses your certificates, instead of a key derived from `clusterSecret`; the same for all members and gateways.");
+            .describe(
+                    "Whether TLS to members uses your certificates, instead of a key derived from `clusterSecret`; the same for all members and gateways.");
     static final Key<String> TLS_CERTIFICATE = META_TLS_FILES
             .key("metaTlsCertificate", "", Syntax.pathOrNone())
             .describe("PEM file of the certificate of this gateway, or of this member for the host in `selfAddress`.");

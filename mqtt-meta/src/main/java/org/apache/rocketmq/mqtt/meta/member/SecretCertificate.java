@@ -43,7 +43,8 @@ public final class SecretCertificate {
             AtomicFile.writeSecret(key, pem("PRIVATE KEY", derived.key().getEncoded()));
             AtomicFile.writeSecret(
                     certificate, pem("CERTIFICATE", derived.certificate().getEncoded()));
-            AtomicFile.writeSecret(authority, pem("CERTIFICATE", derived.authority().getEncoded()));
+            AtomicFile.writeSecret(
+                    authority, pem("CERTIFICATE", derived.authority().getEncoded()));
         } catch (GeneralSecurityException e) {
             throw new GatewayException(
                     Category.FATAL, "this Java derives no key from clusterSecret (expected: metaTls=true): " + e, e);
@@ -64,8 +65,7 @@ public final class SecretCertificate {
         try {
             if (!otherSecret.isEmpty()) {
                 all.writeBytes(pem(
-                        "CERTIFICATE",
-                        derive(otherSecret, members).authority().getEncoded()));
+                        "CERTIFICATE", derive(otherSecret, members).authority().getEncoded()));
             }
             for (X509Certificate authority : authorities) {
                 all.writeBytes(pem("CERTIFICATE", authority.getEncoded()));
