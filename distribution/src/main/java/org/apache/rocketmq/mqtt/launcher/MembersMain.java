@@ -147,22 +147,11 @@ final class MembersMain implements Callable<Integer> {
         PartitionSettings partition = partition();
         Path folder = Files.createTempDirectory("members"); // the user of this command may not own the node's folders
         try {
-            return new MembershipAdmin(
-                    partition.members(), tls(partition, folder).orElse(null), PATIENCE, CATCH_UP, Host.system());
+            Optional<TlsFiles> tls = MemberSearch.tlsOfCommand(partition, folder, Host.system());
+            return new MembershipAdmin(partition.members(), tls.orElse(null), PATIENCE, CATCH_UP, Host.system());
         } finally {
             FileSystemUtils.deleteRecursively(folder);
         }
-    }
-
-    private static Optional<TlsFiles> tls(PartitionSettings partition, Path folder) throws IOException {
-        if (partition.nodes().isPresent()) {
-            return Optional.of(partition.nodes().get().tls(folder, partition.tls()));
-        }
-        if (partition.tls().isPresent() || partition.secret().isEmpty()) {
-            return partition.tls();
-        }
-        TlsFiles derived = partition.secret().get().tls(folder, partition.members());
-        return new MemberSearch(partition.members(), derived, Host.system()).ask();
     }
 
     private static String startAlone(MetaSettings member) throws IOException {

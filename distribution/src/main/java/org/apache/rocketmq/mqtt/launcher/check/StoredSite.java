@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.internal.state.Forward;
 import org.apache.rocketmq.mqtt.common.internal.state.StoredForwards;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.ds.broker.OpenTopics;
+import org.apache.rocketmq.mqtt.launcher.config.PartitionSettings;
 import org.apache.rocketmq.mqtt.launcher.config.Settings.MetadataChoice;
 import org.apache.rocketmq.mqtt.launcher.process.MemberSearch;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
@@ -86,8 +87,10 @@ record StoredSite(int format, List<Forward> legacyForwards, StoredRules rules, b
 
     private static <T> Optional<T> ofMembers(
             MetadataChoice choice, Path scratch, Host host, FolderTest folders, Reader<T> reader) throws IOException {
-        PartitionSurvey survey =
-                new PartitionSurvey(choice.members(), tls(choice, scratch, host).orElse(null), host);
+        PartitionSettings partition =
+                new PartitionSettings(choice.members(), choice.tls(), choice.secret(), choice.nodes());
+        Optional<TlsFiles> tls = MemberSearch.tlsOfCommand(partition, scratch, host);
+        PartitionSurvey survey = new PartitionSurvey(choice.members(), tls.orElse(null), host);
         PartitionSurvey.Result members = survey.run();
         if (members.hasLeader()) {
             return reader.read(query -> survey.askLeader(members, query));
@@ -98,14 +101,6 @@ record StoredSite(int format, List<Forward> legacyForwards, StoredRules rules, b
             throw new IOException("the members " + String.join(",", choice.members()) + " have no leader");
         }
         return Optional.empty();
-    }
-
-    private static Optional<TlsFiles> tls(MetadataChoice choice, Path scratch, Host host) throws IOException {
-        if (choice.hasMembersWithSecret()) {
-            TlsFiles derived = choice.secret().orElseThrow().tls(scratch, choice.members());
-            return new MemberSearch(choice.members(), derived, host).ask();
-        }
-        return choice.nodes().isPresent() ? Optional.of(choice.nodes().get().tls(scratch, choice.tls())) : choice.tls();
     }
 
     private static Optional<StoredSite> of(Metadata metadata) throws IOException {

@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
+import org.apache.rocketmq.mqtt.launcher.config.PartitionSettings;
 import org.apache.rocketmq.mqtt.meta.member.PartitionSurvey;
 
 /**
@@ -41,6 +42,23 @@ public final class MemberSearch {
         this.overTls = new PartitionSurvey(members, derived, host);
         this.plain = new PartitionSurvey(members, null, host);
         this.host = host;
+    }
+
+    /**
+     * The files with which a command reaches a group of nodes or separate members. Empty if the group has no TLS.
+     *
+     * @param folder gets the files that derive from the secret
+     */
+    public static Optional<TlsFiles> tlsOfCommand(PartitionSettings partition, Path folder, Host host)
+            throws IOException {
+        if (partition.nodes().isPresent()) {
+            return Optional.of(partition.nodes().get().tls(folder, partition.tls()));
+        }
+        if (partition.tls().isPresent() || partition.secret().isEmpty()) {
+            return partition.tls();
+        }
+        TlsFiles derived = partition.secret().get().tls(folder, partition.members());
+        return new MemberSearch(partition.members(), derived, host).ask();
     }
 
     /**
