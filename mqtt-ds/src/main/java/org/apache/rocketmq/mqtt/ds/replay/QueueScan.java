@@ -191,15 +191,11 @@ final class QueueScan implements LogMerge.Queue {
                                 source, queue, first + (long) i * stride, i + 1 < count ? stride : PER_PULL, 0)
                         .toCompletableFuture())
                 .toList();
-        long checked = known == null ? Math.min(first, end - 1) : known.offset();
-        CompletionStage<LogPositions> index = checked < 0
-                ? CompletableFuture.completedStage(LogPositions.UNKNOWN)
-                : calls.logPositions(queue, checked, 1);
         return Stages.all(answers)
-                .thenCombineAsync(
-                        index,
-                        (done, indexed) -> {
-                            if (detectRecreation(answers.get(0).join(), checked, indexed.positions())) {
+                .thenComposeAsync(done -> wasCreatedAgain(answers.getFirst().join()), context.thread)
+                .thenApplyAsync(
+                        isNew -> {
+                            if (isNew) {
                                 startAgain();
                                 return 0;
                             }
@@ -215,7 +211,19 @@ final class QueueScan implements LogMerge.Queue {
                         context.thread);
     }
 
-    /** The offsets of a new queue begin at 0, and may have passed the old one already. */
+    /**
+     * The offsets of a new queue begin at 0, and may have passed the old one already. The index is asked only after the
+     * pulls: beside them it can answer while the new queue is empty, and the pulls then return its later messages
+     * ({@code QueueScanTest#readsANewQueueFromItsStartThatFillsDuringAPull}).
+     */
+    private CompletionStage<Boolean> wasCreatedAgain(PullResponse pulled) {
+        long checked = known == null ? Math.min(offset, pulled.max() - 1) : known.offset();
+        CompletionStage<LogPositions> index = checked < 0
+                ? CompletableFuture.completedStage(LogPositions.UNKNOWN)
+                : calls.logPositions(queue, checked, 1);
+        return index.thenApplyAsync(indexed -> detectRecreation(pulled, checked, indexed.positions()), context.thread);
+    }
+
     private boolean detectRecreation(PullResponse pulled, long checked, List<Long> positions) {
         KnownEntry before = known;
         if (!positions.isEmpty()) {
