@@ -6,13 +6,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
@@ -76,10 +76,9 @@ record DurableState(
                 metadata = Metadata.embedded(
                         member.member(), choice.own().timing(), name, peerAddress, meters, scheduler, host);
             } else {
-                Iterator<Optional<TlsFiles>> tls =
-                        tlsOfGroups(choice, node, host).iterator();
+                Function<List<String>, Optional<TlsFiles>> tls = tlsOfGroups(choice, node, host);
                 metadata = Metadata.remote(
-                        () -> new RatisNetwork(tls.next().orElse(null), scheduler, host),
+                        group -> new RatisNetwork(tls.apply(group).orElse(null), scheduler, host),
                         choice.groups(),
                         name,
                         peerAddress,
@@ -101,27 +100,28 @@ record DurableState(
         }
     }
 
-    /** In the order of the groups. A group that is added to an earlier installation has TLS before the others. */
-    private static List<Optional<TlsFiles>> tlsOfGroups(MetadataChoice choice, Optional<ClusterNode> node, Host host)
-            throws InterruptedException {
+    /** A group that is added to an earlier installation has TLS before the others. */
+    private static Function<List<String>, Optional<TlsFiles>> tlsOfGroups(
+            MetadataChoice choice, Optional<ClusterNode> node, Host host) throws InterruptedException {
         if (!choice.hasMembersWithSecret()) {
-            return Collections.nCopies(
-                    choice.groups().size(), node.map(ClusterNode::tls).or(choice::tls));
+            return group -> node.map(ClusterNode::tls).or(choice::tls);
         }
         Launch.step(where(choice));
         Path folder = choice.nodeDirectory().resolve("meta-tls");
-        List<Optional<TlsFiles>> found = new ArrayList<>();
+        Set<List<String>> withTls = new HashSet<>();
         try {
             TlsFiles derived = choice.secret().orElseThrow().tls(folder, choice.members());
             for (List<String> members : choice.groups()) {
-                Optional<TlsFiles> tls = new MemberSearch(members, derived, host)
-                        .await(folder.resolve("group-" + found.size()), choice.patience());
-                if (tls.isEmpty()) {
+                Path mark = folder.resolve("group-" + choice.groups().indexOf(members));
+                if (new MemberSearch(members, derived, host)
+                        .await(mark, choice.patience())
+                        .isPresent()) {
+                    withTls.add(members);
+                } else {
                     LOG.warn("members={} have no TLS: {}", members, MemberSearch.REMEDY);
                 }
-                found.add(tls);
             }
-            return found;
+            return group -> withTls.contains(group) ? Optional.of(derived) : Optional.empty();
         } catch (IOException e) {
             throw StartException.folder(folder + ": cannot be written to: " + e, e);
         } catch (GatewayException e) {

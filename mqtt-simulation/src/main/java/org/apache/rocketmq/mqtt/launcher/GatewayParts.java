@@ -191,7 +191,7 @@ public final class GatewayParts {
             Settings.MetadataChoice choice, Peering peering, Scheduler scheduler, Surroundings around)
             throws InterruptedException {
         Metadata opened = own(Metadata.remote(
-                () -> around.members,
+                group -> around.members,
                 around.groups,
                 choice.nodeName(),
                 peering.bind(choice.nodeName()),

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
@@ -70,15 +69,10 @@ final class DividedMetadata implements AutoCloseable {
         Host host = Host.system();
         CountingMeters meters = new CountingMeters();
         TlsFiles derived = SecretCertificate.write(homes.getFirst().resolve("tls"), MetaGroup.SECRET, addresses);
-        Iterator<String> next = addresses.iterator();
         try (ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
                 Metadata metadata = Metadata.remote(
-                        () -> new RatisNetwork(
-                                new MemberSearch(List.of(next.next()), derived, host)
-                                        .ask()
-                                        .orElse(null),
-                                scheduler,
-                                host),
+                        group -> new RatisNetwork(
+                                new MemberSearch(group, derived, host).ask().orElse(null), scheduler, host),
                         addresses.stream().map(List::of).toList(),
                         node,
                         "",

@@ -106,7 +106,7 @@ public final class MetadataLoadTest implements Scenario {
             TlsFiles tls = tls(groups.getFirst());
             for (int i = 0; i < options.number("gateways"); i++) {
                 Metadata gateway = Metadata.remote(
-                        () -> new RatisNetwork(tls, scheduler, host),
+                        group -> new RatisNetwork(tls, scheduler, host),
                         groups,
                         "bench-" + i,
                         "",

@@ -290,17 +290,17 @@ public final class Metadata implements AutoCloseable {
             Meters meters,
             Scheduler scheduler,
             Host host) {
-        return remote(() -> network, List.of(members), node, peerAddress, timing, meters, scheduler, host);
+        return remote(partition -> network, List.of(members), node, peerAddress, timing, meters, scheduler, host);
     }
 
     /**
      * The same with several partitions.
      *
-     * @param networks gives a new one for each partition
+     * @param networks gives a new one for the members of each partition
      * @param partitions the members of the root, and then of each further partition
      */
     public static Metadata remote(
-            Supplier<MemberNetwork> networks,
+            Function<List<String>, MemberNetwork> networks,
             List<List<String>> partitions,
             String node,
             String peerAddress,
@@ -316,7 +316,7 @@ public final class Metadata implements AutoCloseable {
         }
         partitions.forEach(MetaSettings::checkMembers);
         List<Transport> transports = partitions.stream()
-                .<Transport>map(members -> new RemoteTransport(networks.get(), members, node, scheduler, host))
+                .<Transport>map(members -> new RemoteTransport(networks.apply(members), members, node, scheduler, host))
                 .toList();
         return new Metadata(null, transports, node, peerAddress, timing, meters, scheduler, host);
     }

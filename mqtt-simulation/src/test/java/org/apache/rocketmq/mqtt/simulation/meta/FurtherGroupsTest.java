@@ -645,7 +645,7 @@ final class FurtherGroupsTest {
         SimProcess process = world.newMachine(name, "10.0.0." + processes).newProcess(name);
         Host host = process.host();
         Metadata metadata = Metadata.remote(
-                () -> groups.get(Homes.ROOT).networkOf(process),
+                addresses -> groups.get(Homes.ROOT).networkOf(process),
                 IntStream.of(numbers)
                         .mapToObj(number -> groups.get(number).addresses())
                         .toList(),

@@ -123,7 +123,7 @@ final class TenantsInClusterTest {
         SimProcess process = world.newMachine(name, "10.0.0." + number).newProcess(name);
         Host host = process.host();
         Metadata metadata = Metadata.remote(
-                () -> groups.get(Homes.ROOT).networkOf(process),
+                addresses -> groups.get(Homes.ROOT).networkOf(process),
                 groups.stream().map(MetaGroup::addresses).toList(),
                 name,
                 "",
