@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.launcher.process;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -114,8 +115,14 @@ public final class Launch {
     public static void writeReadyFile(Path file, List<String> lines) throws IOException {
         Path unfinished = file.resolveSibling(file.getFileName() + ".part");
         Files.write(unfinished, lines);
-        // It has no secret, and mqttctl takes the address from it, also for another user with an own token.
-        Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString("rw-r--r--"));
+        try { // It has no secret, and mqttctl takes the address from it, also for another user with an own token.
+            Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString("rw-r--r--"));
+        } catch (FileSystemException e) {
+            LOG.info(
+                    "{} keeps the mode of its mount, so other users may need MQTT_ADMIN_URL: {}",
+                    file,
+                    e.toString());
+        }
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
