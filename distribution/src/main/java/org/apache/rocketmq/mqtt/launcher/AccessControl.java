@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessCopy;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.access.FileLogins;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Network;
@@ -154,12 +155,14 @@ final class AccessControl {
      * @throws ConfigurationException if a class of the user cannot be used
      * @throws GatewayException FATAL, if the rules have a fault
      */
-    static Authorizer authorizer(AclChoice acl, AccessFeed feed, Scheduler scheduler, Meters meters, Host host) {
+    static Authorizer authorizer(
+            AclChoice acl, AccessFeed feed, Tenants tenants, Scheduler scheduler, Meters meters, Host host) {
         if (acl.own().isPresent()) {
             return Plugin.load(acl.own().get(), Authorizer.class);
         }
 
-        RuleAuthorizer rules = RuleAuthorizer.open(acl.file().orElse(null), acl.otherwise(), host::millis, meters);
+        RuleAuthorizer rules = RuleAuthorizer.open(
+                acl.file().orElse(null), acl.otherwise(), new FileLogins(tenants::exists), host::millis, meters);
         Scheduler.RepeatingTask _ = scheduler.every(
                 WatchedFiles.CHECK_INTERVAL.toMillis(), rules::reloadIfChanged); // ends with the scheduler
         AccessCopy unusedCopy = AccessCopy.of(feed, AccessStore.RULES, rows -> rules.useRows(rows.values()));

@@ -208,9 +208,12 @@ class GatewayBeans {
         return feed;
     }
 
+    /** Loaded at once, because the files of users and rules are checked against the tenants. */
     @Bean
-    Tenants tenants(AccessFeed accessFeed) {
-        return Tenants.of(accessFeed);
+    Tenants tenants(Settings settings, AccessFeed accessFeed, Host host) {
+        Tenants tenants = Tenants.of(accessFeed);
+        AccessControl.load(accessFeed, settings, host);
+        return tenants;
     }
 
     @Bean(destroyMethod = "close")
@@ -256,12 +259,13 @@ class GatewayBeans {
     Authorizer authorizer(
             Settings settings,
             AccessFeed accessFeed,
+            Tenants tenants,
             Nodes nodes,
             GatewayState stage,
             Meters meters,
             ThreadScheduler scheduler,
             Host host) {
-        Authorizer authorizer = AccessControl.authorizer(settings.acl(), accessFeed, scheduler, meters, host);
+        Authorizer authorizer = AccessControl.authorizer(settings.acl(), accessFeed, tenants, scheduler, meters, host);
         if (authorizer instanceof RuleAuthorizer rules) {
             rules.onChange(tenant -> stage.accessChanges().ifPresent(live -> live.rulesChanged(tenant)));
             RuleFileLog log = new RuleFileLog(rules, accessFeed.store(), () -> nodes.allSupport(Feature.FORMAT_7));

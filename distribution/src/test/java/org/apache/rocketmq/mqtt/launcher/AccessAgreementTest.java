@@ -76,6 +76,7 @@ final class AccessAgreementTest {
         final Authorizer rules = AccessControl.authorizer(
                 new AclChoice(Optional.empty(), AclDefault.DENY, Optional.empty(), true),
                 feed,
+                Tenants.none(),
                 scheduler,
                 new CountingMeters(),
                 Host.system());

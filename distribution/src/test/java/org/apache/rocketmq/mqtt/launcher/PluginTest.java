@@ -122,7 +122,12 @@ final class PluginTest {
                             Host.system())))
                     .isEqualTo(2);
             assertThat(exitStatus(() -> AccessControl.authorizer(
-                            acl, new MemoryAccessStore().newFeed(), scheduler, new CountingMeters(), Host.system())))
+                            acl,
+                            new MemoryAccessStore().newFeed(),
+                            Tenants.none(),
+                            scheduler,
+                            new CountingMeters(),
+                            Host.system())))
                     .isEqualTo(2);
         }
     }

@@ -253,6 +253,7 @@ final class Resources {
         routes.addAll(new TenantResource(
                         ports.devices().ports().tenants(),
                         ports.devices().ports().quotas(),
+                        source,
                         access.tokens().feed(),
                         barrier,
                         calls)

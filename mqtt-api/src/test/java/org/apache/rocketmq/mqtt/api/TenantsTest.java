@@ -208,6 +208,15 @@ final class TenantsTest extends TwoGateways {
     }
 
     @Test
+    void refusesATenantWhoseLoginsAreInTheFileOfUsers() {
+        one.access.hashes.put("acme:anna", "hash");
+
+        assertThat(ctl(TestGateway.ADMIN, "tenants", "add", "acme")).isOne();
+        assertThat(printed.toString(UTF_8)).contains("usersFile: acme:anna is the login");
+        assertThat(admin("tenants", "add", "beta")).contains("state: active");
+    }
+
+    @Test
     void storesAUserUnderItsQualifiedName() {
         admin("tenants", "add", "acme");
         admin("users", "add", "bob", "secret");

@@ -89,10 +89,10 @@ public final class GatewayParts {
         metadata = openMetadata(settings.metadata(), peering, scheduler, around);
         try {
             AccessFeed access = beans.accessFeed(metadata, scheduler, host);
-            tenants = beans.tenants(access);
+            tenants = beans.tenants(settings, access, host);
             Authenticator authenticator = own(beans.authenticator(settings, access, tenants, stage, meters, host));
             Authorizer authorizer =
-                    beans.authorizer(settings, access, metadata.nodes(), stage, meters, scheduler, host);
+                    beans.authorizer(settings, access, tenants, metadata.nodes(), stage, meters, scheduler, host);
             Gateways gateways = beans.gateways(metadata.nodes(), peering.peers(), metadata.duties());
             ClientLoops loops = own(beans.clientLoops(settings, host, around.network));
             Traces traces = beans.traces(metadata.nodes(), host);

@@ -59,11 +59,12 @@ public final class CheckMain {
         if (!checkRules(settings, out) || !checkMembers(settings, out)) {
             return CONFIGURATION;
         }
-        if (printUpgradeSteps(settings, isIn(home, configuration), out)
-                && !settings.access().missingForUpgrade().isEmpty()) {
+        Optional<StoredSite> earlier = printUpgradeSteps(settings, isIn(home, configuration), out);
+        if (earlier.isPresent()
+                && new UpgradeSteps(settings, earlier.get(), isIn(home, configuration)).stopsTheStart()) {
             return CONFIGURATION;
         }
-        printSharing(settings, out);
+        printSharing(settings, earlier.map(StoredSite::rules), out);
         if (settings.ownStore().isPresent()) {
             return checkStore(settings, out);
         }
@@ -95,8 +96,8 @@ public final class CheckMain {
         return true;
     }
 
-    /** Returns whether the metadata has shown that the site needs an upgrade. */
-    private static boolean printUpgradeSteps(Settings settings, boolean hasOwnFiles, PrintStream out) {
+    /** Returns the site if its metadata has shown that it needs an upgrade. */
+    private static Optional<StoredSite> printUpgradeSteps(Settings settings, boolean hasOwnFiles, PrintStream out) {
         try {
             Optional<StoredSite> stored = StoredSite.read(settings.metadata(), Host.system());
             stored.ifPresent(site -> {
@@ -106,20 +107,22 @@ public final class CheckMain {
                         + (steps.isEmpty() ? "no step of CHANGELOG.md concerns" : "these steps of CHANGELOG.md concern")
                         + " the settings and the metadata of this site");
                 steps.forEach(step -> out.println("  - " + step));
+                out.println(ProgramSteps.HEADING);
+                ProgramSteps.ALL.forEach(step -> out.println("  * " + step));
                 out.println();
             });
-            return stored.isPresent();
+            return stored;
         } catch (IOException | GatewayException e) {
             out.println("upgrade: the steps for this site are not known, because its metadata cannot be read: "
                     + e.getMessage() + " (expected: running members; otherwise read CHANGELOG.md)");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return false;
+        return Optional.empty();
     }
 
     /** Operators tend to expect that a login keeps the topics of a user private. */
-    private static void printSharing(Settings settings, PrintStream out) {
+    private static void printSharing(Settings settings, Optional<StoredRules> known, PrintStream out) {
         boolean hasLogin = settings.access().methods().stream()
                 .anyMatch(method -> !(method instanceof AccessSettings.Anonymous
                         || method instanceof AccessSettings.LocalAnonymous));
@@ -127,9 +130,9 @@ public final class CheckMain {
             return;
         }
         try {
-            StoredSite.readRules(settings.metadata(), Host.system())
-                    .sharing(settings.acl())
-                    .ifPresent(out::println);
+            StoredRules rules =
+                    known.isPresent() ? known.get() : StoredSite.readRules(settings.metadata(), Host.system());
+            rules.sharing(settings.acl()).ifPresent(out::println);
         } catch (IOException | GatewayException e) {
             out.println("the stored rules cannot be read: " + e.getMessage()
                     + ". Without rules, all users share all topics");

@@ -44,12 +44,22 @@ record UpgradeSteps(Settings settings, StoredSite site, boolean hasOwnFiles) {
         }
         steps.addAll(site.rules().steps(settings.acl()));
         steps.addAll(site.rules().stepsOfTenants());
+        steps.addAll(stepsOfFiles());
         steps.addAll(new LoginSteps(settings.access()).steps());
         steps.addAll(new RevocationSteps(settings).steps());
         steps.addAll(EmqxRuleSteps.of(
                 settings, String.join("\n", site.rules().byTenant().values())));
         site.legacyForwards().stream().map(UpgradeSteps::ofForward).forEach(steps::add);
         return steps;
+    }
+
+    boolean stopsTheStart() {
+        return !settings.access().missingForUpgrade().isEmpty()
+                || !stepsOfFiles().isEmpty();
+    }
+
+    private List<String> stepsOfFiles() {
+        return new FileLoginSteps(settings, site.rules().byTenant().keySet()).steps();
     }
 
     private List<NewDefault> newDefaults() {

@@ -37,7 +37,7 @@ final class UpgradeStepsTest {
 
         String text = check();
 
-        assertThat(text).contains("upgrade from format 6");
+        assertThat(text).contains("upgrade from format 6", "clientReceipt", "mqttUsername", "UTF-8", "removals");
         assertThat(stepsIn(text))
                 .satisfiesExactly(
                         step -> assertThat(step).contains("scripts for tenants"),
@@ -73,6 +73,16 @@ final class UpgradeStepsTest {
 
         keys.putAll(Map.of("MQTT_JWT_AUDIENCE", "mqtt", "MQTT_LOGIN_RULES_FIELD", "none"));
         assertThat(check(keys)).doesNotContain("jwtAudience", "loginRulesField");
+    }
+
+    @Test
+    void failsForAFileThatNamesTheLoginOfATenantsUser() throws IOException {
+        FormerFolder.unpack("/former/data-of-7b9975c0.zip", home);
+        Path rules = Files.writeString(home.resolve("rules.conf"), "deny both user=idle:anna\nallow both\n");
+        Files.setPosixFilePermissions(rules, PosixFilePermissions.fromString("rw-------"));
+
+        assertThat(stepsIn(check(Map.of("MQTT_ACL_FILE", rules.toString()), CheckMain.CONFIGURATION)))
+                .anyMatch(step -> step.contains("does not start with " + rules + ":1: idle:anna is the login"));
     }
 
     @Test

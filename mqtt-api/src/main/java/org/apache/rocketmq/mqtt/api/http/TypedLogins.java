@@ -2,8 +2,7 @@
 package org.apache.rocketmq.mqtt.api.http;
 
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.internal.access.RuleText;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -13,7 +12,6 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
  * {@code acme}, so a ban, a quota or a rule for the whole login would succeed and concern no client. Does not block.
  */
 public record TypedLogins(Tenants tenants) {
-    private static final Pattern USER_OF_RULE = Pattern.compile("[\\h\"]user=\"?([^\\h\"]+)");
 
     /** @param user qualified */
     public boolean isLogin(String user) {
@@ -43,10 +41,8 @@ public record TypedLogins(Tenants tenants) {
     public void refuseInRules(Tenant tenant, String text) {
         List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
-            Matcher user = USER_OF_RULE.matcher(lines.get(i));
-            if (!lines.get(i).strip().startsWith("#") && user.find()) {
-                refuse("stored rules:" + (i + 1), tenant.qualify(user.group(1)));
-            }
+            String place = "stored rules:" + (i + 1);
+            RuleText.userIn(lines.get(i)).ifPresent(user -> refuse(place, tenant.qualify(user)));
         }
     }
 }

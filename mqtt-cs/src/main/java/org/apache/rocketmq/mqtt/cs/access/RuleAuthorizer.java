@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.access.FileLogins;
 import org.apache.rocketmq.mqtt.common.internal.access.RulesOfClients;
 import org.apache.rocketmq.mqtt.common.internal.access.StoredRuleText;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -90,16 +91,22 @@ public final class RuleAuthorizer implements Authorizer {
      * @throws GatewayException FATAL if the file cannot be read or has errors; the message names all of them
      */
     public static RuleAuthorizer open(@Nullable Path file, boolean allowByDefault, Meters meters) {
-        return open(file, allowByDefault ? AclDefault.ALLOW : AclDefault.DENY, () -> 0, meters);
+        return open(
+                file, allowByDefault ? AclDefault.ALLOW : AclDefault.DENY, FileLogins.WITHOUT_TENANTS, () -> 0, meters);
     }
 
     /** The same with a clock, without which former versions of the file never apply. */
-    public static RuleAuthorizer open(@Nullable Path file, AclDefault otherwise, LongSupplier millis, Meters meters) {
+    public static RuleAuthorizer open(
+            @Nullable Path file, AclDefault otherwise, FileLogins logins, LongSupplier millis, Meters meters) {
         WatchedFiles<RuleFile> watched = file == null
                 ? null
                 : WatchedFiles.open(
                         file,
-                        content -> RuleFile.read(file, content),
+                        content -> {
+                            RuleFile read = RuleFile.read(file, content);
+                            read.listing().refuse(logins);
+                            return read;
+                        },
                         meters.counter("mqtt_acl_reloads", "result", "done"),
                         meters.counter("mqtt_acl_reloads", "result", "refused"));
         RuleAuthorizer rules = new RuleAuthorizer(watched, otherwise, millis);

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.access;
 
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.access.FileLogins;
 
 /**
  * A file of rules as operators see it, in the order of its lines.
@@ -18,6 +19,11 @@ public record RuleListing(String source, List<Line> rules, List<Line> warnings) 
     public RuleListing {
         rules = List.copyOf(rules);
         warnings = List.copyOf(warnings);
+    }
+
+    /** @throws IllegalArgumentException if a rule names the login of a tenant's user */
+    public void refuse(FileLogins logins) {
+        rules.forEach(rule -> logins.refuseInRule(source, rule.number(), rule.text()));
     }
 
     /** The warnings, each with the file and the line. */

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
+import org.apache.rocketmq.mqtt.common.internal.access.FileLogins;
 import org.apache.rocketmq.mqtt.common.internal.access.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.access.LoginCheck;
 import org.apache.rocketmq.mqtt.common.internal.access.QueuingAuthenticator;
@@ -80,7 +81,7 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
         this.last = last;
         this.users = WatchedFiles.open(
                 settings.file(),
-                content -> Users.of(settings.file(), content),
+                content -> Users.of(settings.file(), content, new FileLogins(stored.tenants()::exists)),
                 meters.counter("mqtt_auth_file_reloads", "file", "users", "result", "good"),
                 meters.counter("mqtt_auth_file_reloads", "file", "users", "result", "bad"));
         this.lookup = new UserLookup(host, users::current, stored);

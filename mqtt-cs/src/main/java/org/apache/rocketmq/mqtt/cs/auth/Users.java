@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.file.FileText;
+import org.apache.rocketmq.mqtt.common.internal.access.FileLogins;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,13 @@ public final class Users {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
         }
+    }
+
+    /** The same for a file that is about to be used beside tenants. */
+    public static Users of(Path file, byte[] content, FileLogins logins) {
+        Users users = of(file, content);
+        logins.refuseInUsers(file.toString(), users.names());
+        return users;
     }
 
     static Users parse(byte[] content) {

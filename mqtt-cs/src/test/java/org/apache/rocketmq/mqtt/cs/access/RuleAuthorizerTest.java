@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.access.FileLogins;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
@@ -71,6 +73,20 @@ final class RuleAuthorizerTest {
         assertThat(open.maySubscribe(WHO, new TopicFilter("#"), Qos.AT_MOST_ONCE))
                 .isTrue();
         assertThat(meters.gauge("mqtt_acl_rules")).isEqualTo(1);
+    }
+
+    @Test
+    void keepsItsRulesIfTheChangedFileNamesTheLoginOfATenantsUser() throws IOException {
+        Files.writeString(file, "deny both user=other:anna\nallow publish topic=a\n");
+        FileLogins logins = new FileLogins(new Tenant("acme")::equals);
+        RuleAuthorizer rules = RuleAuthorizer.open(file, AclDefault.DENY, logins, () -> 0, meters);
+
+        Files.writeString(file, "deny both User=acme:anna\nallow both\n");
+        reloadTwice(rules);
+
+        assertThat(reloads("refused")).isOne();
+        assertThat(mayPublish(rules, "a")).isTrue();
+        assertThat(mayPublish(rules, "b")).isFalse();
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessCopy;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
+import org.apache.rocketmq.mqtt.common.internal.access.FileLogins;
 import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.RulesOfClients;
 import org.apache.rocketmq.mqtt.common.internal.access.StoredRuleText;
@@ -44,7 +45,8 @@ final class StoredRulesTest {
     private static final Qos QOS = Qos.AT_LEAST_ONCE;
 
     private static RuleAuthorizer stored(AclDefault otherwise, boolean isNew, String text) {
-        RuleAuthorizer rules = RuleAuthorizer.open(null, otherwise, () -> 0, new CountingMeters());
+        RuleAuthorizer rules =
+                RuleAuthorizer.open(null, otherwise, FileLogins.WITHOUT_TENANTS, () -> 0, new CountingMeters());
         Row row = new Row(AccessStore.RULES, text.replace(';', '\n'), 1);
         rules.useRows(isNew ? List.of(row, new Row(AccessStore.NEW_RULES, "", 1)) : List.of(row));
         return rules;
@@ -200,7 +202,8 @@ final class StoredRulesTest {
     }
 
     private static RuleAuthorizer startedAt(long millis, Path file, MemoryAccessStore store, boolean isUpgraded) {
-        RuleAuthorizer rules = RuleAuthorizer.open(file, AclDefault.DENY, () -> millis, new CountingMeters());
+        RuleAuthorizer rules = RuleAuthorizer.open(
+                file, AclDefault.DENY, FileLogins.WITHOUT_TENANTS, () -> millis, new CountingMeters());
         var _ = AccessCopy.of(store.newFeed(), AccessStore.RULES, rows -> rules.useRows(rows.values()));
         new RuleFileLog(rules, store, () -> isUpgraded).update();
         return rules;
@@ -244,7 +247,8 @@ final class StoredRulesTest {
     @Test
     void aNewRightInTheFileOpensOnlyLaterMessages(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("acl"), "allow both topic=a\nallow partial");
-        RuleAuthorizer rules = RuleAuthorizer.open(file, AclDefault.DENY, () -> 10, new CountingMeters());
+        RuleAuthorizer rules =
+                RuleAuthorizer.open(file, AclDefault.DENY, FileLogins.WITHOUT_TENANTS, () -> 10, new CountingMeters());
         Files.writeString(file, "allow both");
         rules.reloadIfChanged();
         rules.reloadIfChanged();

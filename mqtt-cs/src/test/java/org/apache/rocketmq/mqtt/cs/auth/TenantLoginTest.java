@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -211,6 +212,21 @@ final class TenantLoginTest {
 
         assertThat(login("acme", "devices", password)).isEqualTo("wrong_tenant $tenant:acme/c");
         assertThat(login("", "devices", password)).isEqualTo("c devices");
+    }
+
+    @Test
+    void refusesAFileWithTheLoginOfATenantsUser(@TempDir Path folder) throws IOException {
+        Path file = Files.write(folder.resolve("users"), List.of("other:anna:" + COMMON, "acme:anna:" + COMMON));
+        StoredUsers stored = StoredUsers.of(feed, tenants, changes::add);
+
+        assertThatThrownBy(() -> new FileAuthenticator(
+                        Host.system(),
+                        new FileAuthenticator.Settings(file, 1, ""),
+                        stored,
+                        true,
+                        new ManualScheduler(),
+                        fakes.meters))
+                .hasMessageContaining("acme:anna is the login of a user of the tenant acme");
     }
 
     @Test

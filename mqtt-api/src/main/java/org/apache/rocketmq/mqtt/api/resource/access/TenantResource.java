@@ -17,8 +17,10 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.access.FileLogins;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.TenantEntry;
@@ -29,7 +31,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates, limits, suspends and deletes tenants. */
 public record TenantResource(
-        Tenants tenants, Quotas quotas, AccessFeed feed, AccessBarrier barrier, GatewayCalls calls) {
+        Tenants tenants,
+        Quotas quotas,
+        AccessSource source,
+        AccessFeed feed,
+        AccessBarrier barrier,
+        GatewayCalls calls) {
     private static final int MAX_TENANTS = 10_000;
     private static final int MAX_SERVER_NAMES = 20;
     private static final int MAX_SERVER_NAME = 253;
@@ -179,11 +186,29 @@ public record TenantResource(
         Tenant tenant = tenantOf(request);
         Wanted wanted = request.body().length == 0 ? new Wanted(null, null) : request.body(Wanted.class);
         List<String> names = wanted.serverNames == null ? null : serverNames(wanted.serverNames);
+        if (tenants.find(tenant) == null) {
+            requireUnusedLogins(tenant);
+        }
         return feed.catchUp()
                 .thenCompose(current -> tenants.find(tenant) != null || Boolean.TRUE.equals(wanted.adoptTopics)
                         ? CompletableFuture.<Void>completedStage(null)
                         : requireUnusedNamespace(tenant))
                 .thenCompose(checked -> save(tenant, names));
+    }
+
+    /** With this tenant, the gateway would refuse its own files at the next start. */
+    private void requireUnusedLogins(Tenant tenant) {
+        FileLogins logins = new FileLogins(tenant::equals);
+        AccessSource.Users users = source.users();
+        try {
+            logins.refuseInUsers("usersFile", users == null ? List.of() : users.names());
+            source.rules().items().stream()
+                    .filter(rule -> !rule.isStored())
+                    .forEach(rule -> logins.refuseInRule("aclFile", rule.line(), rule.text()));
+        } catch (IllegalArgumentException e) {
+            throw ApiException.conflict(
+                    "tenant " + tenant + ": take another name, or first remove this line: " + e.getMessage());
+        }
     }
 
     /** The devices of a tenant reach all topics of its namespace. */

@@ -2,6 +2,8 @@
 package org.apache.rocketmq.mqtt.common.internal.access;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 
@@ -14,6 +16,7 @@ public final class RuleText {
     private static final Pattern PLAIN = Pattern.compile("(?!all$)[\\w.@:/%-]*(/[+#][\\w.@:/%-]*)*");
     private static final Pattern OF_MOSQUITTO = Pattern.compile("(user|topic|pattern)\\s");
     private static final Pattern OF_EMQX = Pattern.compile("%|\\{\\s*(allow|deny)\\b");
+    private static final Pattern USER = Pattern.compile("[\\h\"](?i:user)=\"?([^\\h\"]+)");
     private static final int MAX_PLAIN = 200;
 
     private static final String ESCAPE = "\\\\[dDwWsS\\p{Punct}]";
@@ -39,6 +42,12 @@ public final class RuleText {
                             + " (expected: characters, classes, repetitions and simple groups; see docs/guides/authorization.md)");
         }
         return Pattern.compile(text).pattern();
+    }
+
+    /** The value of {@code user=} in a line of rules. */
+    public static Optional<String> userIn(String line) {
+        Matcher user = USER.matcher(line);
+        return !line.strip().startsWith("#") && user.find() ? Optional.of(user.group(1)) : Optional.empty();
     }
 
     public static boolean isOfMosquitto(String line) {

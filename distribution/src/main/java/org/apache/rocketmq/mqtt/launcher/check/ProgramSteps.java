@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.check;
+
+import java.util.List;
+
+/** The steps of the upgrade that depend on the services and scripts of a site, which the check cannot see. */
+final class ProgramSteps {
+
+    static final String HEADING = "these steps concern you if your services or scripts do this:";
+
+    static final List<String> ALL = List.of(
+            "ask for receipts by MQTT or AMQP, and read them in RocketMQ or at the webhook: also read the tag and the"
+                    + " type clientReceipt",
+            "read a device's user property user, username or clientid as a property of RocketMQ or a header of AMQP:"
+                    + " use mqttUsername and clientId",
+            "create a forward without --mode: add --mode batched or --mode structured, or it is binary",
+            "repeat mqttctl import, or use its --partial: it now exits with 1 if a user exists with another password,"
+                    + " and imports nothing if a deny is not translated",
+            "call mqttctl in another encoding than UTF-8: use UTF-8, and print files again that have ? in their names",
+            "restore a backup to undo a removal: delete the file removals before the start",
+            "compare mqttctl settings with their files: value is now the one in effect, so read note",
+            "query the discard reason takeover_forgotten: delete that series");
+
+    private ProgramSteps() {}
+}
