@@ -641,9 +641,9 @@ public final class DataServer implements AutoCloseable {
         return new FeedLeaseNotices(cluster, this::storeNotices, arrivals, subscribedQueues);
     }
 
-    /** See {@code OpenTopics.problems}. */
+    /** See {@code StrayMessages.problems}. */
     public List<String> closedTopicsInUse() {
-        return cluster.openTopics().problems(backend::isSubscribed);
+        return cluster.strays().problems(backend::isSubscribed);
     }
 
     /** Lets devices reach a topic. Empty if the name is of no topic that they may ever reach. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -51,6 +53,7 @@ final class OtherTopicsTest {
     private final InMemoryRoutes routes = new InMemoryRoutes();
     private final InMemoryMetadata metadata = new InMemoryMetadata(routes);
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
+    private final CountingMeters meters = new CountingMeters();
     private final String nameServer = SharedRocketMq.get().namesrvAddr();
     private final Cluster other =
             TestClusters.of(List.of(nameServer), TestSettings.OPEN, metadata, scheduler, new CountingMeters());
@@ -114,13 +117,7 @@ final class OtherTopicsTest {
                         .contains("mqttctl topics open " + name);
 
                 done(server.openTopic(name).orElseThrow());
-                Message reading = new Message(
-                        new TopicName(name + "/1"),
-                        Payload.ofUtf8("reading"),
-                        Qos.AT_LEAST_ONCE,
-                        false,
-                        new ClientId("device"));
-                done(server.store().appendOnce(reading, name, true, () -> true));
+                publish(server, "reading");
 
                 assertThat(server.closedTopicsInUse()).isEmpty();
                 await().atMost(30, TimeUnit.SECONDS).untilAsserted(() -> {
@@ -132,6 +129,66 @@ final class OtherTopicsTest {
             assertThat(server.openTopic("SCHEDULE_TOPIC_XXXX")).isEmpty();
             assertThat(server.openTopic("a/#")).isEmpty();
         }
+    }
+
+    @Test
+    void aTopicThatADeviceCreatedPassesOnlyAddressedMessagesUntilItIsOpened() throws Exception {
+        done(other.openTopics().start(access));
+        done(other.start(60_000));
+        try (DataServer server = start();
+                Subscriber subscriber = Subscriber.to(name + "/#", routes, server)) {
+            publish(server, "reading");
+            send(name, "record", Map.of());
+            send(name, "retained record", Map.of(MessageProperties.RETAIN, "true"));
+            send(name, "command");
+
+            await().atMost(30, TimeUnit.SECONDS).untilAsserted(() -> {
+                assertThat(subscriber.payloads()).containsExactly("reading", "command");
+                assertThat(meters.discarded("feed_no_address")).isEqualTo(2);
+                assertThat(server.closedTopicsInUse())
+                        .singleElement()
+                        .asString()
+                        .contains("2 skipped", "topics open " + name, "topics close " + name);
+            });
+            assertThat(meters.count("mqtt_feed_retained")).isZero();
+
+            done(server.openTopic(name).orElseThrow());
+            send(name, "broadcast", Map.of());
+
+            assertThat(server.closedTopicsInUse()).isEmpty();
+            await().atMost(30, TimeUnit.SECONDS)
+                    .untilAsserted(
+                            () -> assertThat(subscriber.payloads()).containsExactly("reading", "command", "broadcast"));
+        }
+    }
+
+    @Test
+    void onlyATopicThatADeviceCreatedAfterTheUpgradeNeedsAddresses() throws Exception {
+        done(metadata.saveIf(Map.of(), Map.of("topic-own/" + name + "old", 1L, "topic/" + name + "older", 1L)));
+        OpenTopics topics = other.openTopics();
+        done(topics.start(access));
+        done(other.start(60_000));
+        done(topics.open(name + "opened"));
+        await().atMost(30, TimeUnit.SECONDS).until(() -> done(other.routes().isGone(name)));
+        List<String> kinds = List.of("old", "older", "opened", "listed", "new");
+
+        for (String kind : kinds) {
+            done(topics.create(name + kind, () -> CompletableFuture.completedStage(kind)));
+        }
+
+        assertThat(kinds)
+                .filteredOn(kind -> {
+                    MessageExt record = new MessageExt();
+                    record.setTopic(name + kind);
+                    return !topics.reachesDevices(record);
+                })
+                .containsExactly("new");
+    }
+
+    private void publish(DataServer server, String payload) throws Exception {
+        Message message = new Message(
+                new TopicName(name + "/1"), Payload.ofUtf8(payload), Qos.AT_LEAST_ONCE, false, new ClientId("device"));
+        done(server.store().appendOnce(message, name + payload, false, () -> true));
     }
 
     @Test
@@ -197,19 +254,20 @@ final class OtherTopicsTest {
                 scheduler,
                 new PauseDetector(),
                 Tracer.NONE,
-                new CountingMeters());
+                meters);
         server.start(Duration.ofSeconds(20));
         return server;
     }
 
     /** As a service. The broker creates a missing topic. */
     private void send(String topic, String body) throws Exception {
+        send(topic, body, Map.of(MessageProperties.TOPIC, topic + "/" + name));
+    }
+
+    private void send(String topic, String body, Map<String, String> own) throws Exception {
         QueueAddress queue = new QueueAddress(other.brokers().iterator().next(), topic, 0);
-        Map<String, String> properties = Map.of(
-                MessageProperties.TOPIC,
-                topic + "/" + name,
-                MessageProperties.UNIQUE_KEY,
-                MessageClientIDSetter.createUniqID());
+        Map<String, String> properties = new HashMap<>(own);
+        properties.put(MessageProperties.UNIQUE_KEY, MessageClientIDSetter.createUniqID());
         await().atMost(30, TimeUnit.SECONDS).until(() -> queue.broker().hasFirstMark());
         assertThat(done(other.calls()
                                 .sends()

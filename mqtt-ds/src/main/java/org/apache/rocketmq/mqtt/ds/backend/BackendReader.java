@@ -85,12 +85,13 @@ public final class BackendReader implements RouteListener, AutoCloseable {
         this.receipts = new ServiceReceipts(scheduler, meters);
         Executor owner = task -> scheduler.after(0, task);
         AgreedStartPoints starts = new AgreedStartPoints(bookmarks);
-        ServiceTopics serviceTopics = new ServiceTopics(parents, directTopics);
+        ServiceTopics serviceTopics = new ServiceTopics(parents, directTopics, cluster.openTopics()::reachesDevices);
         RoutedMessageHandler routed = new RoutedMessageHandler(
                 serviceTopics,
                 queues,
                 dispatcher,
                 receipts,
+                cluster.strays()::onUnaddressed,
                 meters.discard("feed_no_topic"),
                 meters.discard("feed_invalid_property"));
         this.newTopicStart = new NewTopicStart(bookmarks, owner);
@@ -216,7 +217,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
     /** Completes when messages of backend services that match a subscribed filter are read from now on. */
     public CompletionStage<Void> startReading(TopicFilter filter) {
         Set<String> topics = topicsOf(filter);
-        topics.forEach(context.cluster().openTopics()::onUse);
+        topics.forEach(context.cluster().strays()::onSubscribed);
         return Stages.all(topics.stream().map(levels::check).toList()).thenCompose(checked -> {
             directory.prepareNamespace(topics.iterator().next());
             return agreeOnStarts(topics);

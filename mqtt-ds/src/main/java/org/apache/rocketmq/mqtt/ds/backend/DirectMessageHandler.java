@@ -84,6 +84,12 @@ record DirectMessageHandler(
 
     @Override
     public CompletionStage<Void> handle(MessageExt stored, boolean again, QueueDispatcher queue) {
+        if (!topics.reachesDevices().test(stored)) {
+            if (MessageCodec.isRetained(stored)) {
+                subscribers.unaddressed().accept(stored.getTopic());
+            }
+            return receipts.expect(stored, queue.assignment());
+        }
         CompletionStage<Void> done = queue.retain(retained, stored)
                 .thenCombine(receipts.expect(stored, queue.assignment()), (kept, expected) -> null)
                 .thenCombine(deliver(stored, again, queue), (kept, delivered) -> null);

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -21,12 +22,14 @@ import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Delivers messages to the subscribers with matching filters. Counts topics and properties that are not valid. */
+/** Delivers messages to the subscribers with matching filters. Counts topics and properties that are not valid, and
+ * reports the RocketMQ topic of each message that lacks an address. */
 record RoutedMessageHandler(
         ServiceTopics topics,
         QueueDirectory queues,
         LightQueueDispatcher dispatcher,
         ServiceReceipts receipts,
+        Consumer<String> unaddressed,
         Meters.Counter noTopic,
         Meters.Counter invalidProperties)
         implements QueueDispatcher.Router {
@@ -95,6 +98,12 @@ record RoutedMessageHandler(
     }
 
     CompletionStage<Void> route(MessageExt stored, boolean again, QueueDispatcher queue) {
+        if (!topics.reachesDevices().test(stored)) {
+            if (!MessageCodec.isRetained(stored) || !topics.isFeedTopic(stored.getTopic())) {
+                unaddressed.accept(stored.getTopic()); // otherwise DirectMessageHandler reports it
+            }
+            return CompletableFuture.completedStage(null);
+        }
         Message message = MessageCodec.decode(stored);
         TopicName topic = MessageCodec.topicOf(stored);
         if (message == null || topic == null) {

@@ -187,6 +187,8 @@ final class TopicReaders {
                             (found, fault) -> {
                                 if (fault != null) {
                                     LOG.debug("topic={} cannot be read: {}", topic, fault.toString());
+                                } else if (!over && cluster.openTopics().isClosed(topic)) {
+                                    update(List.of()); // the checkpoints stay for the time when it is opened again
                                 } else if (!over) {
                                     found.ifPresent(route -> update(route.readable()));
                                 }

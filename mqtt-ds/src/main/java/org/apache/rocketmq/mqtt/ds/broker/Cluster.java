@@ -73,6 +73,7 @@ public final class Cluster implements AutoCloseable {
     private final TopicRoutes routes;
     private final CreatedTopics createdTopics;
     private final OpenTopics openTopics;
+    private final StrayMessages strays;
     private final EffectiveNameBudget nameBudget;
     private final LightQueueBudgets budgets;
     private final BrokerListeners listener = new BrokerListeners();
@@ -127,7 +128,8 @@ public final class Cluster implements AutoCloseable {
         choice = new ClusterChoice(access.cluster());
         routes = new TopicRoutes(nameServer, brokers, choice, calls);
         createdTopics = new CreatedTopics(bookmarks);
-        openTopics = new OpenTopics(bookmarks, routes, host::nanos);
+        openTopics = new OpenTopics(bookmarks, routes);
+        strays = new StrayMessages(openTopics, routes, bookmarks, host::nanos, meters);
         commitLogs = new CommitLogTracker(calls, nameServer, brokers, scheduler, store, () -> listener);
         nameBudget = new EffectiveNameBudget(maxRocksDbLightQueues, bookmarks, hooks.allCountNames(), host::nanos);
         budgets = new LightQueueBudgets(
@@ -498,6 +500,10 @@ public final class Cluster implements AutoCloseable {
 
     public OpenTopics openTopics() {
         return openTopics;
+    }
+
+    public StrayMessages strays() {
+        return strays;
     }
 
     public boolean isReachable() {

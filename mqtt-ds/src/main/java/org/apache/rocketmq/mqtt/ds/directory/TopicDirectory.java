@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.broker.TopicRecords;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -104,7 +105,24 @@ public final class TopicDirectory {
 
     /** See {@code OpenTopics.open}. The next message goes to that topic. */
     public CompletionStage<Void> open(String topic) {
-        return cluster.openTopics().open(topic).thenRun(() -> missing.remove(topic));
+        return cluster.openTopics().open(topic).thenRun(this::applyDecisions);
+    }
+
+    /** See {@code OpenTopics.close}. The next message goes to the default topic. */
+    public CompletionStage<Void> close(String topic) {
+        return cluster.openTopics().close(topic).thenRun(this::applyDecisions);
+    }
+
+    /** Learns what an operator has opened or closed at another gateway. */
+    public CompletionStage<Void> loadDecisions() {
+        return cluster.openTopics().load().thenRun(this::applyDecisions);
+    }
+
+    private void applyDecisions() {
+        TopicRecords records = cluster.openTopics().records();
+        records.closed().forEach(topics::remove);
+        records.opened().forEach(missing::remove);
+        records.opened().forEach(postponed::remove);
     }
 
     /** Lets the next refresh look for deleted topics. */
@@ -123,7 +141,9 @@ public final class TopicDirectory {
     }
 
     private boolean isLimited(String topic) {
-        return !isOwn(topic) && !rules.unlimited().contains(localName(topic));
+        return !isOwn(topic)
+                && !rules.unlimited().contains(localName(topic))
+                && !cluster.openTopics().isNamed(topic);
     }
 
     private boolean isOwn(String topic) {
@@ -197,7 +217,7 @@ public final class TopicDirectory {
         if (own != null || !usesDefault(topic)) {
             return own;
         }
-        cluster.openTopics().onUse(topic);
+        cluster.strays().onDiverted(topic);
         return topics.get(defaultBeside(topic));
     }
 
@@ -227,6 +247,7 @@ public final class TopicDirectory {
             return CompletableFuture.completedStage(own);
         }
         if (usesDefault(topic)) {
+            cluster.strays().onDiverted(topic);
             return resolve(defaultBeside(topic));
         }
         CompletableFuture<TopicQueues> fresh = new CompletableFuture<>();
@@ -277,6 +298,9 @@ public final class TopicDirectory {
             return CompletableFuture.completedStage(Optional.empty());
         }
         String other = used.equals(parent) ? defaultBeside(parent) : parent;
+        if (cluster.openTopics().wasOpen(other)) {
+            return cluster.routes().queues(other).thenApply(found -> found.map(queues -> new Place(other, queues)));
+        }
         TopicQueues known = topics.get(other);
         // Another gateway may have created the default topic of a tenant.
         return used.equals(parent) && (known != null || !Namespaces.isOfTenant(other))
@@ -338,7 +362,7 @@ public final class TopicDirectory {
             remembered.clear();
         }
         remembered.add(topic);
-        cluster.openTopics().onUse(topic);
+        cluster.strays().onDiverted(topic);
         if (warned.compareAndSet(false, true)) {
             LOG.warn("{}; topic={} stores its messages and those of other missing topics", why, defaultBeside(topic));
         } else {
@@ -366,7 +390,8 @@ public final class TopicDirectory {
     /** Updates the queues of all topics in use, and creates topics of gateways on brokers that joined the cluster. */
     public void refresh() {
         postponed.clear();
-        CompletionStage<Void> unusedRefresh = cluster.openTopics().refresh();
+        CompletionStage<Void> unusedRefresh =
+                cluster.openTopics().refresh().thenRun(this::applyDecisions).thenRun(cluster.strays()::save);
         if (creations.takeNewRoom()) {
             missing.clear();
         }
@@ -588,8 +613,7 @@ public final class TopicDirectory {
         if (cluster.openTopics().isClosed(topic)) {
             throw new GatewayException(
                     Category.REFUSED,
-                    "topic " + topic
-                            + ": not created by a gateway (expected: listed in openTopics, or mqttctl topics open)");
+                    "topic " + topic + ": closed to devices (expected: listed in openTopics, or mqttctl topics open)");
         }
     }
 

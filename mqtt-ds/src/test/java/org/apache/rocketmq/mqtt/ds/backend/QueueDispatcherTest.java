@@ -980,7 +980,7 @@ final class QueueDispatcherTest {
         repeats = newRepeats();
         QueueDirectory queues = new QueueDirectory(routes, false);
         RoutedMessageHandler handler = new RoutedMessageHandler(
-                new ServiceTopics(new ParentTopics("default", Set.of(), Set.of()), Set.of()),
+                new ServiceTopics(new ParentTopics("default", Set.of(), Set.of()), Set.of(), stored -> true),
                 queues,
                 new LightQueueDispatcher(
                         lightQueues,
@@ -994,6 +994,7 @@ final class QueueDispatcherTest {
                         delayed,
                         meters),
                 new ServiceReceipts(delayed, meters),
+                topic -> {},
                 meters.discard("feed_no_topic"),
                 meters.discard("feed_invalid_property"));
         BackendContext.PullTerms terms = BackendContext.PullTerms.of(1_000, "feed", meters, new LogThrottle(() -> 0));

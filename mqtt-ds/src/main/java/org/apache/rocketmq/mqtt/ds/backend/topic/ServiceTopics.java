@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.backend.topic;
 
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.rocketmq.common.attribute.TopicMessageType;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -21,8 +22,9 @@ import org.apache.rocketmq.mqtt.ds.format.Namespaces;
  * only for their parent topics. But RocketMQ 5 wants delayed, transactional and FIFO messages in topics of their own.
  *
  * @param feedTopics those that are read without subscriptions; empty for all. The topics of tenants are always read
+ * @param reachesDevices see {@code OpenTopics.reachesDevices}
  */
-public record ServiceTopics(ParentTopics parents, Set<String> feedTopics) {
+public record ServiceTopics(ParentTopics parents, Set<String> feedTopics, Predicate<MessageExt> reachesDevices) {
 
     public boolean isFeedTopic(String topic) {
         return readsAllBeside(topic) || feedTopics.contains(topic);

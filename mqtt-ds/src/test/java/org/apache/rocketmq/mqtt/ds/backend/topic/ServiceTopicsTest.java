@@ -27,7 +27,9 @@ final class ServiceTopicsTest {
     void routesFromOtherTopicsOnlyWhatIsMeantForDevices(
             String feedTopic, String topic, String properties, boolean isRouted) {
         ServiceTopics topics = new ServiceTopics(
-                new ParentTopics("default", Set.of(), Set.of()), feedTopic == null ? Set.of() : Set.of(feedTopic));
+                new ParentTopics("default", Set.of(), Set.of()),
+                feedTopic == null ? Set.of() : Set.of(feedTopic),
+                stored -> true);
         MessageExt message = new MessageExt();
         message.setTopic(topic);
         message.putUserProperty("originMqttTopic", "demo/door");
