@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +95,7 @@ final class OtherTopicsTest {
             assertThat(messagesIn(foreign)).isEqualTo(2);
             assertThat(messagesIn(listed)).isEqualTo(3);
             assertThat(messagesIn(created)).isEqualTo(2);
-            assertThat(firstOfReplay(server, foreign)).isEqualTo("device");
+            assertThat(replay(server, foreign, "device")).containsExactly("device");
             assertThat(server.search().keyThatOpens(foreign)).contains("openTopics");
             assertThat(done(other.openTopics().allows(created)))
                     .as("at another gateway")
@@ -151,6 +152,7 @@ final class OtherTopicsTest {
                         .contains("2 skipped", "topics open " + name, "topics close " + name);
             });
             assertThat(meters.count("mqtt_feed_retained")).isZero();
+            assertThat(replay(server, name, "command")).containsExactly("reading", "command");
 
             done(server.openTopic(name).orElseThrow());
             send(name, "broadcast", Map.of());
@@ -287,15 +289,19 @@ final class OtherTopicsTest {
         return count;
     }
 
-    private String firstOfReplay(DataServer server, String topic) throws Exception {
+    /** The payloads up to the last one. */
+    private List<String> replay(DataServer server, String topic, String last) throws Exception {
         try (LogReplays replays = server.openReplays(new ReplaySettings(1, 1_000_000, 100, 1 << 24))) {
             Replays.Replay replay = Objects.requireNonNull(
                     replays.open(new TopicFilter(topic + "/#"), new ClientId("reader"), ReplayPosition.since(0)));
-            List<Replays.Entry> entries = List.of();
-            while (entries.isEmpty()) {
-                entries = done(replay.next()).entries();
+            List<String> payloads = new ArrayList<>();
+            while (!payloads.contains(last)) {
+                done(replay.next())
+                        .entries()
+                        .forEach(entry ->
+                                payloads.add(entry.message().message().payload().utf8()));
             }
-            return entries.get(0).message().message().payload().utf8();
+            return payloads;
         }
     }
 

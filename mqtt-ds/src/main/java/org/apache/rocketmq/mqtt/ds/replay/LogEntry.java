@@ -9,7 +9,6 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
-import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 
@@ -26,14 +25,14 @@ record LogEntry(TopicName topic, StoredMessage stored, long queueOffset) {
     }
 
     /** The MQTT messages that a stored message or batch has for the wanted topics. */
-    static List<LogEntry> in(MessageExt read, Broker broker, ParentTopics parents, Predicate<TopicName> isWanted) {
+    static List<LogEntry> in(MessageExt read, Broker broker, ReplayContext context, Predicate<TopicName> isWanted) {
         List<MessageExt> parts = InnerBatches.isBatch(read) ? InnerBatches.unwrap(List.of(read)) : List.of(read);
         List<LogEntry> entries = new ArrayList<>(1);
         long position = broker.positionOf(read.getCommitLogOffset());
         for (int number = 0; number < parts.size(); number++) {
             MessageExt part = parts.get(number);
-            parents.removeCopiedProperties(part);
-            TopicName topic = MessageCodec.topicOf(part);
+            context.parents.removeCopiedProperties(part);
+            TopicName topic = context.cluster.openTopics().reachesDevices(part) ? MessageCodec.topicOf(part) : null;
             Message message = topic == null || !isWanted.test(topic) ? null : MessageCodec.decode(part);
             if (topic != null && message != null) {
                 // Receipts are about the first delivery.

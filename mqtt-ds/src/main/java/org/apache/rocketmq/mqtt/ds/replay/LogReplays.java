@@ -176,7 +176,7 @@ public final class LogReplays implements Replays, AutoCloseable {
                         ? search(broker, position)
                         : CompletableFuture.failedStage(fault))
                 .thenApply(found -> found.stream()
-                        .flatMap(read -> LogEntry.in(read, broker, context.parents, topic -> true).stream())
+                        .flatMap(read -> LogEntry.in(read, broker, context, topic -> true).stream())
                         .filter(entry -> entry.position() == message.place())
                         .map(LogEntry::stored)
                         .findFirst());

@@ -246,7 +246,7 @@ final class QueueScan implements LogMerge.Queue {
         long size = 0;
         for (MessageExt each : messages) {
             size += BYTES_BESIDE_BODY + (each.getBody() == null ? 0 : each.getBody().length);
-            for (LogEntry entry : LogEntry.in(each, queue.broker(), context.parents, isWanted)) {
+            for (LogEntry entry : LogEntry.in(each, queue.broker(), context, isWanted)) {
                 if (entry.position() >= readTo) {
                     entries.add(entry);
                     bytes += entry.stored().weight();
