@@ -3,7 +3,9 @@ package org.apache.rocketmq.mqtt.cs.access;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.internal.topic.FilterComparison;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopicPattern {
 
+    /** In a pattern with NUL for each placeholder. */
+    private static final Pattern OWN_AREA = Pattern.compile("/?+(?![^/]*/p2p/)([^/]*/)?[^/]*\0");
+
     final Template template;
     /** The filter of a pattern without placeholders; else null. */
     private final @Nullable TopicFilter constant;
@@ -22,6 +27,9 @@ final class TopicPattern {
     private final String prefix;
     /** Matches every topic that the pattern matches for any client. */
     private final TopicFilter widest;
+
+    /** Whether a placeholder stands in the first two levels, and the second is not {@code p2p}. */
+    private final boolean isOwnArea;
 
     private TopicPattern(Template template) {
         String first = template.beginning();
@@ -31,6 +39,8 @@ final class TopicPattern {
         this.prefix = wildcard < 0 ? first : first.substring(0, wildcard);
         this.widest =
                 constant == null ? new TopicFilter(first.substring(0, first.lastIndexOf('/') + 1) + '#') : constant;
+        this.isOwnArea =
+                OWN_AREA.matcher(String.join("\0", template.literals())).lookingAt();
     }
 
     /** @throws IllegalArgumentException if it is not a valid topic filter */
@@ -81,7 +91,16 @@ final class TopicPattern {
             return false; // avoids building the filter for most topics
         }
         TopicFilter filter = filterFor(person);
-        return filter != null && filter.matches(topic);
+        return filter != null && filter.matches(topic) && !(isOwnArea && addressesAnother(person, topic));
+    }
+
+    /**
+     * {@code %u/#} and {@code site/%c/#} confine a client to its own topics. With the topic {@code alice/p2p/car-7}, or
+     * with the client id {@code p2p}, they would let it send commands to any device.
+     */
+    private static boolean addressesAnother(Person person, TopicName topic) {
+        ClientId addressee = topic.addressee();
+        return addressee != null && !addressee.equals(person.client());
     }
 
     /**
