@@ -6,6 +6,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
@@ -15,8 +16,11 @@ import org.apache.rocketmq.mqtt.cs.access.Permissions.Right;
 public record RightsComparison(Authorizer authorizer, Permissions permissions) {
 
     /** Each check is true if it finds a right that the login lacks. The caller can spread the checks over time. */
-    public List<BooleanSupplier> checks(Person login, String user) {
-        Person named = new Person(login.client(), login.tenant().qualify(user), login.address());
+    public List<BooleanSupplier> checks(Person claimant, String user) {
+        Person named = new Person(claimant.client(), claimant.tenant().qualify(user), claimant.address());
+        // With the id of the user, a rule such as site/%c/# would give each login the rights of that user.
+        ClientId anotherId = new ClientId(claimant.client().value() + '~');
+        Person login = new Person(anotherId, claimant.user(), claimant.address(), claimant.rules());
         List<Right> rights = permissions.rightsToCompare(login, named);
         // A plug-in does not list its topics, so only the right to all topics proves that the login lacks no right.
         if (!(authorizer instanceof RuleAuthorizer) && !authorizer.equals(Authorizer.OPEN)) {

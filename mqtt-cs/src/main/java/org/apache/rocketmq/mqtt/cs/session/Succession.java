@@ -195,8 +195,7 @@ final class Succession {
     }
 
     /**
-     * For a session without an allowed subscription. Direct messages may wait in it, and no rule protects them, so the
-     * new login needs the holder's other rights. If some of these name the client id, only those count: a device with a
+     * No rule protects the direct messages of a session, so the new login needs the holder's other rights. If some of these name the client id, only those count: a device with a
      * new user name keeps them, and loses the rights that name its old user.
      * See {@code SuccessionTest#directMessagesNeedTheOtherRightsOfTheHolder}.
      */
@@ -223,16 +222,32 @@ final class Succession {
         if (will != null && !mayLeave(next, will) && mayLeave(holder, will)) {
             return completedStage(false);
         }
+        return needsOtherRights(session, next, holder, asking)
+                .thenCompose(needsThem -> needsThem ? mayReadDirectQueue(next, holder, asking) : completedStage(true))
+                .thenCompose(isAllowed ->
+                        isAllowed ? mayReadSubscriptions(session, next, holder, asking) : completedStage(false));
+    }
+
+    /** The tokens of a fleet may share a name. Its subscriptions then tell whose session it is, if it has any. */
+    private CompletionStage<Boolean> needsOtherRights(
+            Occupied session, Person next, Person holder, SessionOwner asking) {
+        boolean isSameUser = next.user().equals(holder.user());
+        if (!isSameUser || session.node() != null) {
+            return completedStage(!isSameUser);
+        }
+        return anyOf(
+                        session.state().subscriptions().entrySet(),
+                        each -> checks.mayHave(holder, each.getKey(), each.getValue()),
+                        asking)
+                .thenApply(isSubscribed -> !isSubscribed);
+    }
+
+    /** The metadata has the subscriptions of a stored session. Those of a clean session are known only to its gateway. */
+    private CompletionStage<Boolean> mayReadSubscriptions(
+            Occupied session, Person next, Person holder, SessionOwner asking) {
         String node = session.node();
-        // The metadata has the subscriptions of a stored session. Those of a clean session are known only to its
-        // gateway.
         if (node == null) {
-            Map<TopicFilter, Qos> filters = session.state().subscriptions();
-            return anyOf(filters.entrySet(), each -> checks.mayHave(holder, each.getKey(), each.getValue()), asking)
-                    .thenCompose(isSubscribed ->
-                            isSubscribed ? completedStage(true) : mayReadDirectQueue(next, holder, asking))
-                    .thenCompose(
-                            isAllowed -> isAllowed ? mayReadAll(next, holder, filters, asking) : completedStage(false));
+            return mayReadAll(next, holder, session.state().subscriptions(), asking);
         }
         Question question = new Question(next, session.claim().epoch());
         return (node.equals(ports.nodes().self()) ? answer(question) : SERVICE.ask(ports.peers(), node, question))

@@ -111,7 +111,9 @@ final class ReservedIdsTest {
         "allow publish topic=up/%u, car18, false",
         "allow both topic=demo/%c/#;allow subscribe user=car17 topic=keys, car18, false",
         "deny both user=car18 topic=keys;allow both, car18, false",
-        "allow both topic=demo/%c/#, car18, true",
+        "allow both topic=demo/%c/#, car18, false",
+        "allow both user=admin;allow both topic=demo/%c/#, admin, true",
+        "allow both topic=demo/#, car18, true",
         "'', car18, true",
         "'', token, false"
     })
@@ -120,6 +122,17 @@ final class ReservedIdsTest {
 
         assertThat(answer(stored(user))).containsExactly(isAccepted ? ACCEPTED : REFUSED);
         assertThat(answer(clean(user))).containsExactly(isAccepted ? ACCEPTED : REFUSED);
+    }
+
+    @Test
+    void aConnectedSessionUnderAnyIdNeedsTheRightsOfItsHolder() {
+        start(OWN_TOPICS);
+        users.names.clear();
+        TestClient device = gateway().connect(clean("alice"));
+
+        assertThat(answer(clean("bob"))).containsExactly(REFUSED);
+        assertThat(device.isOpen()).isTrue();
+        assertThat(answer(clean("alice"))).containsExactly(ACCEPTED);
     }
 
     @Test
@@ -152,7 +165,7 @@ final class ReservedIdsTest {
 
     @Test
     void aSessionThatIsOlderThanTheUserStaysWithItsHolder() {
-        start("allow both topic=demo/%u/#;allow both user=fleet* topic=fleet/#");
+        start("allow both user=car* topic=demo/%u/#;allow both user=fleet* topic=fleet/#");
         users.names.clear();
         TestClient device = gateway().connect(stored("fleet1"));
         device.send(Bytes.subscribe(1, "fleet/news", 1));
@@ -172,7 +185,7 @@ final class ReservedIdsTest {
         "allow both address=2001:db8::/32 topic=demo/%u/#, false",
         "deny both address=10.0.0.0/16;allow both address=10.0.0.0/8 topic=demo/%u/#, false",
         "deny both address=192.0.2.0/24;allow both topic=demo/%u/#, false",
-        "allow both address=127.0.0.1;allow both topic=demo/%c/#, true",
+        "allow both address=127.0.0.1;allow both topic=demo/#, true",
         "allow both user=car18 address=192.0.2.0/24;allow both topic=demo/%u/#, true"
     })
     void comparesTheRightsAtEachAddress(String rules, boolean isAccepted) {

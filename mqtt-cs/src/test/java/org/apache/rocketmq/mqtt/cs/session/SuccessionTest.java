@@ -137,6 +137,14 @@ final class SuccessionTest {
         }
     }
 
+    @Test
+    void aCommonSubscriptionDoesNotOpenTheDirectMessagesOfAnotherUser() {
+        String rules = only("both", "news/# home/%u/#");
+
+        assertThat(decide(login("holder", rules), login("next", rules), subscribedTo("news/#"), null))
+                .isCompletedWithValue(Outcome.REFUSED);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "allow both, allow both, true",
@@ -174,7 +182,7 @@ final class SuccessionTest {
         "'#', deny publish topic=+/x;allow both topic=d/+, deny both topic=+/x;allow both topic=d/+, false",
         "'#', allow both topic=d/#, allow both topic=d/+/#, false",
         "$a/#, deny both topic=$a/x;allow both, deny both, false",
-        "e/#, allow both topic=d/%u/#, allow both topic=d/%u/#, true"
+        "e/#, allow both topic=d/%u/#;allow both topic=up/%c, allow both topic=d/%u/#;allow both topic=up/%c, true"
     })
     void needsTheTopicsThatAPartialSubscriptionGets(String filter, String ofHolder, String ofNext, boolean isGranted) {
         String rules = "allow both topic=all;RULES;allow partial;deny both";
