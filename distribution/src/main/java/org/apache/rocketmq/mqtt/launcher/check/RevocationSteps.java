@@ -28,8 +28,8 @@ record RevocationSteps(Settings settings) {
         }
         if (hasUsersFile()) {
             steps.add(
-                    "a user who leaves usersFile now loses the connections at once, also when a front moves one to a"
-                            + " gateway with another file. Keep the files of all gateways equal, and replace a file by renaming");
+                    "a user who leaves usersFile, or gets a new hash there, now loses the connections at once, also when a front moves one to a"
+                            + " gateway that lacks the line. Keep the files of all gateways equal, and replace a file by renaming");
         }
         if (settings.listeners().stream()
                 .map(listener -> listener.tls())

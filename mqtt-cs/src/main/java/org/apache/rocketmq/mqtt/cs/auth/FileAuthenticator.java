@@ -7,9 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
@@ -103,13 +101,9 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
     }
 
     private synchronized void check() {
-        Set<String> before = users.current().names();
+        Users before = users.current();
         if (users.reloadIfChanged()) {
-            Set<String> removed = new HashSet<>(before);
-            removed.removeIf(users.current().names()::contains);
-            if (!removed.isEmpty()) {
-                stored.removedFromFile(removed);
-            }
+            lookup.fileChanged(before);
         }
     }
 

@@ -107,7 +107,7 @@ public final class StoredUsers implements AccessFeed.Follower {
     }
 
     /** Has the connections of these users checked, in any tenant. */
-    void removedFromFile(Set<String> names) {
+    void changedInFile(Set<String> names) {
         onChange.accept(name -> names.contains(Tenant.local(name)));
     }
 

@@ -1,8 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.auth;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BinaryOperator;
@@ -29,6 +35,9 @@ final class UserLookup {
     private final StoredUsers stored;
     private final LogThrottle overridden;
 
+    /** The stamps of the hashes that the file had before, for as long as the check of connections can take. */
+    private final Cache<Long, Boolean> replaced;
+
     /** A user with the verdict for its password. */
     record Found(PasswordHash hash, Accepted login) {
         Found(Tenant tenant, String name, UserEntry entry) {
@@ -39,8 +48,28 @@ final class UserLookup {
     UserLookup(Host host, Supplier<Users> file, StoredUsers stored) {
         this.file = file;
         this.stored = stored;
-
         this.overridden = new LogThrottle(host::nanos);
+        this.replaced = Caffeine.newBuilder()
+                .expireAfterWrite(Duration.ofHours(1))
+                .ticker(host::nanos)
+                .executor(Runnable::run)
+                .build();
+    }
+
+    /** Has the connections checked of the users whose line is gone, or has another hash. */
+    void fileChanged(Users before) {
+        Set<String> changed = new HashSet<>();
+        for (String name : before.names()) {
+            PasswordHash former = Objects.requireNonNull(before.find(name));
+            PasswordHash present = file.get().find(name);
+            if (present == null || !present.text().equals(former.text())) {
+                replaced.put(new UserEntry(former, false, 0).stamp(), true);
+                changed.add(name);
+            }
+        }
+        if (!changed.isEmpty()) {
+            stored.changedInFile(changed);
+        }
     }
 
     /**
@@ -123,9 +152,12 @@ final class UserLookup {
             if (row.isPresent() || !UserEntry.isFromFile(person.stamp())) {
                 return standingOf(person, common(name, row));
             }
-            // The file of the gateway that accepted the client may differ from this one, and a line may be missing by
-            // mistake. So another hash ends nothing, and a missing line ends connections, but drops no data.
-            return file.get().find(name) == null ? Standing.CHANGED : Standing.VALID;
+            // The gateway that accepted the client may have the password with another salt, so only a hash that this
+            // file has replaced ends a connection. A line may be missing by mistake, so it drops no data.
+            Standing standing = standingOf(person, common(name, row));
+            boolean isOver = standing == Standing.REMOVED
+                    || (standing == Standing.CHANGED && replaced.getIfPresent(person.stamp()) != null);
+            return isOver ? Standing.CHANGED : Standing.VALID;
         });
         return tenant.isDefault()
                 ? inCommonList

@@ -244,9 +244,6 @@ final class FileAuthenticatorTest {
         FileAuthenticator users = open(true);
         Authorizer.Person alice =
                 ((Accepted) verdict(users, by("c", "alice", "secret"))).person(new ClientId("c"), "192.0.2.1");
-        write("alice", "secret"); // with another salt, as in the file of another gateway
-        rounds.runUntilLoaded();
-        assertThat(users.standingOf(alice)).isCompletedWithValue(LoginCheck.Standing.VALID);
         changes.clear();
 
         write("bob", "secret");
@@ -255,6 +252,26 @@ final class FileAuthenticatorTest {
         assertThat(changes).hasSize(1);
         assertThat(changes.get(0)).accepts("alice").rejects("bob");
         assertThat(users.standingOf(alice)).isCompletedWithValue(LoginCheck.Standing.CHANGED);
+    }
+
+    @Test
+    void aNewPasswordInTheFileEndsOnlyTheConnectionsOfTheReplacedHash() throws IOException {
+        FileAuthenticator users = open(true);
+        Authorizer.Person thief =
+                ((Accepted) verdict(users, by("c", "alice", "secret"))).person(new ClientId("c"), "192.0.2.1");
+        changes.clear();
+
+        write("alice", "new");
+        rounds.runUntilLoaded();
+        Authorizer.Person alice =
+                ((Accepted) verdict(users, by("c", "alice", "new"))).person(new ClientId("c"), "192.0.2.1");
+
+        assertThat(changes.getFirst()).accepts("alice").rejects("bob");
+        assertThat(users.standingOf(thief)).isCompletedWithValue(LoginCheck.Standing.CHANGED);
+        assertThat(users.standingOf(alice)).isCompletedWithValue(LoginCheck.Standing.VALID);
+
+        write("alice", "new"); // with another salt, as in the file of the gateway to which a front moves her
+        assertThat(open(true).standingOf(alice)).isCompletedWithValue(LoginCheck.Standing.VALID);
     }
 
     @Test
