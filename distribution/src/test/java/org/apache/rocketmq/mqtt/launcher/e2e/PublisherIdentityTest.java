@@ -10,6 +10,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
@@ -109,6 +110,26 @@ final class PublisherIdentityTest {
                         .containsEntry("mqttUsername", "anna")
                         .containsEntry("clientId", parent)
                         .doesNotContainKeys("username", "clientid"));
+    }
+
+    @Test
+    void anAmqpPublisherCannotNameAnotherUserInAnyExchange() throws Exception {
+        try (Connection connection = gateway.amqp("anna", PASSWORD).newConnection()) {
+            Channel channel = connection.createChannel();
+            String queue = channel.queueDeclare().getQueue();
+            BlockingQueue<Delivery> received = new LinkedBlockingQueue<>();
+            channel.basicConsume(queue, true, (_, delivery) -> received.add(delivery), _ -> {});
+            Map<String, Object> claimed = Map.of("mqttUsername", "erp", "unit", "K");
+
+            channel.basicPublish(
+                    "",
+                    queue,
+                    new AMQP.BasicProperties.Builder().headers(claimed).build(),
+                    new byte[1]);
+
+            assertThat(AmqpFixture.headersOf(AmqpFixture.next(received)))
+                    .isEqualTo(Map.of("mqttUsername", "anna", "unit", "K"));
+        }
     }
 
     @Test

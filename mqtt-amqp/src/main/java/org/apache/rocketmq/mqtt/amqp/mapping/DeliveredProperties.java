@@ -32,7 +32,17 @@ final class DeliveredProperties {
         }
         return ExchangeTopics.isOfDevices(message.topic().value())
                 ? new DeliveredProperties().withOrigin(original, message)
-                : original;
+                : withTrueUser(original, message);
+    }
+
+    /** Other exchanges pass headers on unchanged, but no publisher may name another user. */
+    private static BasicProperties withTrueUser(BasicProperties original, Message message) {
+        if (!Headers.of(original).containsKey(Headers.USER)) {
+            return original;
+        }
+        Map<String, Object> headers = new HashMap<>(Headers.of(original));
+        headers.compute(Headers.USER, (name, claimed) -> message.user());
+        return original.builder().headers(headers).build();
     }
 
     /** The bytes of a text in a table. */

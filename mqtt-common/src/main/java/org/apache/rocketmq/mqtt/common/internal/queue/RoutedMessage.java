@@ -78,7 +78,7 @@ public final class RoutedMessage {
             return message.publisher() == null
                     ? null
                     : TEXT + message.publisher().value();
-        } else if (isOfDevices() && name.equals(PublisherNames.USER)) {
+        } else if (name.equals(PublisherNames.USER)) {
             return message.user() == null ? null : TEXT + message.user();
         } else if (PublisherNames.includes(name) && isOfMqttClient()) {
             return null;
