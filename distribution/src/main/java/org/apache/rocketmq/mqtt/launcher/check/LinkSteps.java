@@ -3,9 +3,10 @@ package org.apache.rocketmq.mqtt.launcher.check;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 
-/** The steps of the upgrade for the links between gateways and from fronts. */
+/** The steps of the upgrade for the links between gateways, from fronts and to RocketMQ. */
 record LinkSteps(Settings settings) {
 
     List<String> steps() {
@@ -21,6 +22,12 @@ record LinkSteps(Settings settings) {
                         + " links only while mqttctl fronts lists one: start a stopped front with the new release");
             }
         });
+        ClusterAccess.Tls toRocketMq = settings.store().access().tls();
+        if (toRocketMq.isOn() && toRocketMq.trust().isEmpty()) {
+            steps.add(
+                    "without rocketmqTlsTrust, the certificates of RocketMQ must now name their hosts. If they do not,"
+                            + " set that key to the file of their authority");
+        }
         return steps;
     }
 }

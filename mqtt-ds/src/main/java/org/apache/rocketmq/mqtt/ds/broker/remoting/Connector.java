@@ -14,6 +14,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.File;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
@@ -36,11 +37,15 @@ public final class Connector {
         this.tls = settings.usesTls() ? contextOf(settings) : null;
     }
 
-    /** Like RocketMQ's own client, it accepts any server that has a certificate from a trusted authority. */
+    /**
+     * Like RocketMQ's own client, it accepts any server of the configured authority. The public authorities of the JVM
+     * sign for every domain, so with them the certificate must name the host.
+     */
     private static SslContext contextOf(Credentials settings) {
         try {
-            SslContextBuilder builder =
-                    SslContextBuilder.forClient().sslProvider(SslProvider.JDK).endpointIdentificationAlgorithm(null);
+            SslContextBuilder builder = SslContextBuilder.forClient()
+                    .sslProvider(SslProvider.JDK)
+                    .endpointIdentificationAlgorithm(settings.trust().isEmpty() ? "HTTPS" : null);
             if (!settings.trust().isEmpty()) {
                 builder.trustManager(new File(settings.trust()));
             }
@@ -72,7 +77,9 @@ public final class Connector {
                     @Override
                     protected void initChannel(Channel channel) {
                         if (tls != null) {
-                            channel.pipeline().addLast(tls.newHandler(channel.alloc()));
+                            InetSocketAddress peer = (InetSocketAddress) server;
+                            channel.pipeline()
+                                    .addLast(tls.newHandler(channel.alloc(), peer.getHostString(), peer.getPort()));
                         }
                         channel.pipeline().addLast(ENCODER, new NettyDecoder(), handler);
                     }
