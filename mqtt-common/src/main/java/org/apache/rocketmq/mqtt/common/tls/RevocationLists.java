@@ -17,13 +17,19 @@ public record RevocationLists(List<X509CRL> lists, List<X509Certificate> trusted
 
     private static final Logger LOG = LoggerFactory.getLogger(RevocationLists.class);
 
-    /** Whether a list names a certificate of the chain. As in the JDK, a trusted certificate cannot be revoked. */
+    /** Whether a list names a certificate of the chain. As in the JDK, a trusted name and key cannot be revoked. */
     public boolean revokes(List<X509Certificate> chain) {
         return chain.stream()
+                .filter(certificate -> !isTrusted(certificate))
                 .anyMatch(certificate -> lists.stream()
-                        .anyMatch(list -> list.isRevoked(certificate)
-                                && !trusted.contains(certificate)
-                                && haveOneSigner(list, certificate, chain)));
+                        .anyMatch(list -> list.isRevoked(certificate) && haveOneSigner(list, certificate, chain)));
+    }
+
+    /** Firmware may still send an intermediate certificate that was issued again with the same key. */
+    private boolean isTrusted(X509Certificate certificate) {
+        return trusted.stream()
+                .anyMatch(each -> each.getSubjectX500Principal().equals(certificate.getSubjectX500Principal())
+                        && each.getPublicKey().equals(certificate.getPublicKey()));
     }
 
     /** An authority with a new key may keep its name, and use the same serial numbers again. */

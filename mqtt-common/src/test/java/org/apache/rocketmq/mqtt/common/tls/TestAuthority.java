@@ -61,6 +61,20 @@ public final class TestAuthority {
                 folder, name, sign(name, Instant.now().plus(LIFE), extension("2.5.29.19", Der.sequence(Der.TRUE))));
     }
 
+    /** Another certificate for the name and the key of an intermediate authority. */
+    TestIdentity issueAgain(TestAuthority intermediate) throws GeneralSecurityException {
+        X509Certificate first = intermediate.own.certificate();
+        X509Certificate second = certificate(
+                TestKeys.P256,
+                own.key(),
+                first.getIssuerX500Principal(),
+                first.getSubjectX500Principal(),
+                new KeyPair(first.getPublicKey(), intermediate.own.key()),
+                Instant.now().plus(LIFE),
+                List.of(extension("2.5.29.19", Der.sequence(Der.TRUE))));
+        return new TestIdentity(second, intermediate.own.key(), own.certificate());
+    }
+
     static TestIdentity selfSigned(String name, TestKeys kind) {
         try {
             KeyPair keys = kind.generate();

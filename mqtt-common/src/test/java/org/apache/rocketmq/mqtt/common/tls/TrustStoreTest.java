@@ -92,6 +92,20 @@ final class TrustStoreTest {
     }
 
     @Test
+    void aSupersededCertificateOfATrustedIntermediateRevokesNoDevice() throws Exception {
+        TestAuthority factory = authority.below("factory");
+        TestIdentity inFirmware = authority.issueAgain(factory);
+        List<X509Certificate> chain = List.of(factory.client("device").certificate(), inFirmware.certificate());
+        Path list = authority.revoke("authority", inFirmware);
+
+        assertThat(trust(join(authority.file(), factory.file()), list)
+                        .revocations()
+                        .revokes(chain))
+                .isFalse();
+        assertThat(trust(authority.file(), list).revocations().revokes(chain)).isTrue();
+    }
+
+    @Test
     void emptyListRevokesNothing() {
         believes(trust(authority.file(), authority.revoke("authority")), bad);
     }
