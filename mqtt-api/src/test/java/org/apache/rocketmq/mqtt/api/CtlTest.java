@@ -144,15 +144,19 @@ final class CtlTest {
     }
 
     @Test
-    void importsRulesBeforeTheRuleThatTheUpgradeHasAdded(@TempDir Path folder) throws Exception {
+    void importsOnlyRulesWithTheirOwnEndBeforeTheRuleThatTheUpgradeHasAdded(@TempDir Path folder) throws Exception {
         String migrated = "deny both topic=a\n" + StoredRuleText.WRITTEN_OUT + "\nallow both\n";
         gateway.send("PUT", "/rules/stored", "{\"text\":\"" + migrated.replace("\n", "\\n") + "\"}");
         Path rules = Files.writeString(folder.resolve("rules"), "{deny, all, all, [\"secret\"]}.");
 
-        assertThat(run("import", rules.toString())).isZero();
-
+        assertThat(run("import", rules.toString())).isOne();
         assertThat(gateway.get("/rules/stored", "StoredRules").get("text").getAsString())
-                .containsSubsequence("topic=secret", "allow both");
+                .isEqualTo(migrated);
+
+        Files.writeString(rules, "{deny, all, all, [\"secret\"]}.\n{deny, all}.");
+        assertThat(run("import", rules.toString())).isZero();
+        assertThat(gateway.get("/rules/stored", "StoredRules").get("text").getAsString())
+                .containsSubsequence("topic=secret", "deny both\n", "allow both");
     }
 
     @Test

@@ -38,6 +38,7 @@ record RuleUpload(ImportCalls calls, Consumer<String> messages) {
     long store(Map<ForeignFile, Contents> files, @Nullable List<String> lastRules, Consumer<RuleChange> check) {
         JsonObject stored = calls.send("GET", PATH, null);
         List<String> before = linesOf(stored);
+        requireOwnLastRule(files, before);
         List<String> lines = new ArrayList<>(before);
         files.forEach((file, contents) -> {
             // an empty or wrong file must not remove the denials of its last import
@@ -70,6 +71,18 @@ record RuleUpload(ImportCalls calls, Consumer<String> messages) {
                     + " (expected: deny both or allow both as the last rule, as in the source)");
         }
         return stored.get("rules").getAsLong();
+    }
+
+    /** EMQX has the decision for the rest outside its file. The rule that the upgrade has added must not make it. */
+    private static void requireOwnLastRule(Map<ForeignFile, Contents> files, List<String> stored) {
+        List<String> rules = files.values().stream()
+                .flatMap(contents -> contents.rules().stream())
+                .toList();
+        if (stored.contains(StoredRuleText.WRITTEN_OUT) && !rules.isEmpty() && !hasLastRule(rules)) {
+            throw new ImportCalls.RefusedException("the stored rules allow what no rule matches, and the files do not"
+                    + " say whether their source does (expected: {deny, all}. or {allow, all}. at the end of an"
+                    + " acl.conf, or stored rules without the last rule that the upgrade has added)");
+        }
     }
 
     /** A last rule that an import or the upgrade has added would hide the rules after it. */
