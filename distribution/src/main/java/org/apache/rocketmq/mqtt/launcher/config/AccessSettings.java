@@ -22,7 +22,8 @@ public record AccessSettings(List<Method> methods) {
     private static final Set<String> WITH_KEYS =
             Set.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512");
 
-    private static final String AUDIENCES = "the aud of the devices' tokens, or none if these tokens have no aud";
+    private static final String AUDIENCES =
+            "an aud that only the devices' tokens have, or none if these tokens have no aud";
 
     public sealed interface Method {}
 

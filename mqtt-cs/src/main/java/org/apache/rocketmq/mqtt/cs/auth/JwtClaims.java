@@ -71,7 +71,7 @@ final class JwtClaims {
         // The signature is valid, so the cause may be the configuration, and then a whole fleet is refused.
         if (!fits && warnings.isDue()) {
             LOG.warn(
-                    "token refused: aud={} does not fit jwtAudience={} (expected: the aud of the devices' tokens in that key)",
+                    "token refused: aud={} does not fit jwtAudience={} (expected: in that key, an aud that only the devices' tokens have)",
                     LogText.of(claims.getAudience().toString()),
                     expected);
         }

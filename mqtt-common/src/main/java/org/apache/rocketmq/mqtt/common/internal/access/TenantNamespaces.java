@@ -85,7 +85,16 @@ public final class TenantNamespaces {
         }
         return topicsIn.apply(tenant)
                 .thenApply(topics ->
-                        topics.stream().findFirst().map(topic -> "its namespace has topics already, such as " + topic));
+                        topics.stream().findFirst().map(topic -> "its namespace has topics already, such as " + topic))
+                .exceptionally(fault -> {
+                    GatewayException cause = GatewayException.of(fault);
+                    throw new GatewayException(
+                            cause.category(),
+                            "the topics of the namespace are not known: " + cause.getMessage()
+                                    + " (expected: a name server that lists its topics, or mqttctl tenants add "
+                                    + tenant + " --adoptTopics)",
+                            cause);
+                });
     }
 
     /** Why this tenant cannot be created; null if it can. */

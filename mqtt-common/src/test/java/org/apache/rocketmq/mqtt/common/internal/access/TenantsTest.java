@@ -2,8 +2,10 @@
 package org.apache.rocketmq.mqtt.common.internal.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.internal.access.TenantEntry.State;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.junit.jupiter.api.Test;
@@ -14,6 +16,14 @@ final class TenantsTest {
     private final AccessStore store = new MemoryAccessStore();
     private final Tenants here = Tenants.of(new AccessFeed(store, Runnable::run, () -> 0));
     private final Tenants there = Tenants.of(new AccessFeed(store, Runnable::run, () -> 0));
+
+    @Test
+    void namesTheWayOutIfTheNameServerListsNoTopics() {
+        here.namespaces().findTopicsWith(tenant -> CompletableFuture.failedStage(new IllegalStateException("disable")));
+
+        assertThatThrownBy(here.namespaces().earlierUseOf(ACME).toCompletableFuture()::join)
+                .hasMessageContainingAll("disable", "--adoptTopics");
+    }
 
     @Test
     void eachGatewayFollowsTheLifeOfATenant() {
