@@ -38,8 +38,8 @@ final class EmqxRuleStepsTest {
                 "MQTT_AUTH", "http", "MQTT_HTTP_AUTH_URL", "http://127.0.0.1:1/login", "MQTT_LOGIN_RULES_FIELD", "acl");
 
         assertThat(EmqxRuleSteps.of(Settings.load(home, home, keys), ""))
-                .singleElement()
-                .asString()
-                .contains("a deny of #");
+                .satisfiesExactly(
+                        step -> assertThat(step).contains("a deny of #"),
+                        step -> assertThat(step).contains("denied the rest"));
     }
 }
