@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
+import org.apache.rocketmq.mqtt.common.internal.state.Forward;
 import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
@@ -463,6 +464,23 @@ final class ConsoleTest {
         confirm("Delete…", "Delete forward", "erp is deleted");
 
         assertThat(gateway.send("GET", "/forwards/erp", "").statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void asksBeforeAChangeOfAForwardDropsMessages() throws Exception {
+        DeviceRoutesTest.addForwardWithBacklog(gateway, directory);
+        show("#/forward?name=f");
+        browser.click("summary", "Change this forward");
+        browser.run("document.querySelector('[name=filters]').value = 'b'");
+        browser.click("button", "Save");
+        browser.await("dialog", "This change drops at most 4 of the waiting messages");
+        browser.click("dialog button", "Cancel");
+        assertThat(gateway.send("GET", "/forwards/f", "").body()).contains("[\"a\"]");
+
+        confirm("Save", "Save and drop them", "f is saved");
+
+        assertThat(gateway.send("DELETE", "/forwards/f", "").body()).contains("[\"b\"]");
+        directory.forget(Forward.sessionOf("f"));
     }
 
     @Test

@@ -208,6 +208,54 @@ final class DeviceRoutesTest {
         assertThat(gateway.send("GET", "/forwards/f", "").statusCode()).isEqualTo(404);
     }
 
+    /** Gives the forward {@code f} the filter {@code a}, for which four messages wait. */
+    static void addForwardWithBacklog(TestGateway gateway, FakeDirectory directory) throws Exception {
+        gateway.send("PUT", "/forwards/f", FORWARD.replace("a/#", "a") + "}");
+        TopicFilter filter = new TopicFilter("a");
+        SessionChange subscribed = new SessionChange.Subscribed(
+                filter, Qos.AT_LEAST_ONCE, gateway.messages.queueOf(filter), new StartPoint(Map.of("b", 6L)));
+        directory.store(Forward.sessionOf("f").value(), SessionState.EMPTY.after(List.of(subscribed)));
+    }
+
+    @Test
+    void aChangeThatDropsWaitingMessagesNeedsAConfirmation() throws Exception {
+        addForwardWithBacklog(gateway, directory);
+        String other = FORWARD.replace("a/#", "b") + "}";
+
+        HttpResponse<String> refusal = gateway.send("PUT", "/forwards/f", other);
+
+        assertThat(refusal.statusCode()).isEqualTo(409);
+        Schema.check("Problem", JsonParser.parseString(refusal.body()));
+        assertThat(refusal.body()).contains("\"drops_messages\"", "\"dropped\":4,\"droppedBound\":\"at_most\"");
+        assertThat(gateway.send("GET", "/forwards/f", "").body()).contains("[\"a\"]");
+        assertThat(saveForward("")).as("a wider filter").contains("[\"a/#\"]");
+        assertThat(gateway.send("PUT", "/forwards/f?dropWaiting=true", other).body())
+                .contains("[\"b\"]");
+    }
+
+    @Test
+    void mqttctlAsksBeforeAChangeDropsMessages() throws Exception {
+        addForwardWithBacklog(gateway, directory);
+        PrintStream out = new PrintStream(printed, true, UTF_8);
+        Ctl declining = new Ctl(
+                "http://127.0.0.1:" + gateway.address().getPort(), TestGateway.ADMIN, out, out, question -> false);
+
+        assertThat(declining.run(List.of("forwards", "save", "f", "http://127.0.0.1:1/", "b")))
+                .isEqualTo(1);
+        assertThat(printed()).isEqualToIgnoringNewLines("mqttctl: the change drops up to 4 waiting messages");
+        assertThat(gateway.send("GET", "/forwards/f", "").body()).contains("[\"a\"]");
+
+        assertThat(declining.run(
+                        List.of("forwards", "bridge", "f", "mqtt://127.0.0.1:1", "out:b", "--reason", "x", "--yes")))
+                .isZero();
+        assertThat(gateway.send("GET", "/forwards/f", "").body()).contains("[\"b\"]");
+
+        addForwardWithBacklog(gateway, directory);
+        assertThat(ctl("forwards", "save", "f", "http://127.0.0.1:1/", "c")).isZero();
+        assertThat(printed()).contains("drops up to 4");
+        assertThat(gateway.send("GET", "/forwards/f", "").body()).contains("[\"c\"]");
+    }
+
     private String saveForward(String settings) throws Exception {
         return gateway.send("PUT", "/forwards/f", FORWARD + settings + "}").body();
     }

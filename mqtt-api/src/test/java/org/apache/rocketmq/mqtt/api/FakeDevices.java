@@ -129,6 +129,11 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
     }
 
     @Override
+    public CompletionStage<Void> storeProgress(String name) {
+        return CompletableFuture.completedStage(null); // it has no session
+    }
+
+    @Override
     public CompletionStage<List<Status>> running() {
         return forwards.load()
                 .thenApply(all -> all.stream()

@@ -108,6 +108,19 @@ final class BridgeTest extends DeviceFixture {
     }
 
     @Test
+    void aWidenedFilterKeepsTheWaitingMessages() throws Exception {
+        done("PUT", path, "{'url':'mqtt://127.0.0.1:1','filters':['" + first + "/+']}");
+        here().publishNumbers(number -> topic, 0, 100).join();
+        Mosquitto server = own(Mosquitto.start("max_queued_messages 0"));
+        Device old = there(server).subscribe(all);
+
+        done("PUT", path, "{'url':'" + urlOf(server) + "','filters':['" + all + "']}");
+        here().publishNumbers(number -> topic + "/deeper", 100, 110).join();
+
+        assertThat(payloadsUpTo(old, "109")).isEqualTo(numbers(0, 110));
+    }
+
+    @Test
     void theSameFilterInBothDirectionsRepeatsNothingAlsoAcrossAChange() throws Exception {
         Mosquitto server = own(Mosquitto.start("max_queued_messages 0"));
         assertThat(bothWays(urlOf(server), "").get("state").getAsString()).isEqualTo("connected");

@@ -75,11 +75,12 @@ final class ForwardTest extends DeviceFixture {
     }
 
     private Answer saveAs(String mode, String name, String path, String... filters) {
+        return done("PUT", "/forwards/" + name, body(mode, path, filters));
+    }
+
+    private String body(String mode, String path, String... filters) {
         String url = "http://127.0.0.1:" + receiver.getAddress().getPort() + path;
-        return done(
-                "PUT",
-                "/forwards/" + name,
-                "{'mode':'" + mode + "','url':'" + url + "','filters':['" + String.join("','", filters) + "']}");
+        return "{'mode':'" + mode + "','url':'" + url + "','filters':['" + String.join("','", filters) + "']}";
     }
 
     private List<String> dataUpTo(String last) {
@@ -173,6 +174,61 @@ final class ForwardTest extends DeviceFixture {
         done("POST", "/publish?topic=" + first + "/more", "3");
 
         assertThat(dataUpTo("3")).isEqualTo(numbers(4));
+    }
+
+    @Test
+    void aWidenedFilterKeepsTheWaitingMessagesAndTheFormerOneEnds() {
+        statusOfBody = body -> 503;
+        String session = save(first, "/events", first + "/+").text("session");
+        try (Device device = new Device(gateway)) {
+            device.publishNumbers(number -> first + "/a", 0, 100).join();
+
+            Answer changed = save(first, "/events", first + "/#");
+            device.publishNumbers(number -> first + (number % 2 == 0 ? "/a" : "/a/b"), 100, 120)
+                    .join();
+
+            assertThat(changed.body().get("behind").getAsInt()).isEqualTo(100);
+        }
+        statusOfBody = body -> 200;
+
+        assertThat(dataUpTo("119")).isEqualTo(numbers(120));
+        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .untilAsserted(() -> assertThat(
+                                get("/clients/" + encoded(session)).body().toString())
+                        .contains(first + "/#")
+                        .doesNotContain(first + "/+"));
+    }
+
+    @Test
+    void aNarrowedFilterNeedsAConfirmationOnlyForTheWaitingMessagesThatItDrops() {
+        save(first, "/events", first + "/#");
+        try (Device device = new Device(gateway)) {
+            device.publish(first + "/c", "has arrived");
+            dataUpTo("has arrived");
+            await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                    .until(() -> get("/forwards/" + first).body().get("behind").getAsInt() == 0);
+            statusOfBody = body -> 503;
+            save(first, "/events", first + "/a/#", first + "/b", first + "/+/1");
+            device.publishNumbers(
+                            number -> first + List.of("/a/0", "/a/1", "/b").get(number % 3), 0, 30)
+                    .join();
+        }
+        String narrow = body("batched", "/events", first + "/a/0");
+
+        Answer refusal = send("PUT", "/forwards/" + first, narrow);
+
+        assertThat(refusal.status()).isEqualTo(409);
+        assertThat(refusal.body().toString())
+                .contains("drops_messages", "drops 20 waiting messages", "\"dropped\":20,\"droppedBound\":\"exact\"");
+        assertThat(get("/forwards/" + first).body().toString()).contains("\"behind\":30", first + "/b");
+
+        assertThat(done("PUT", "/forwards/" + first + "?dropWaiting=true", narrow)
+                        .body()
+                        .toString())
+                .contains("\"behind\":10");
+        accepted.clear();
+        statusOfBody = body -> 200;
+        assertThat(dataUpTo("27")).containsExactly("0", "3", "6", "9", "12", "15", "18", "21", "24", "27");
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.api.ctl.ApiClient.Answer;
+import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.common.internal.state.Bridge;
 import org.jspecify.annotations.Nullable;
 
@@ -133,6 +134,17 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
                         target,
                         json == null ? body(arguments) : json,
                         PublishWait.seconds(arguments.options()));
+        if (isFailure(answer)
+                && new JsonPrimitive(ApiException.Code.DROPS_MESSAGES.text())
+                        .equals(answer.body().get("code"))) {
+            String detail = answer.body().get("detail").getAsString();
+            messages.println("mqttctl: " + Printer.printable(detail.split(" \\(expected", 2)[0]));
+            if (!arguments.isConfirmed() && !confirmation.isGiven("Save it, and drop these messages?")) {
+                return FAILED;
+            }
+            answer =
+                    api.send(command.method(), target + query(target, Map.of(ApiException.DROP_WAITING, "true")), json);
+        }
         boolean isTable = arguments.output().equals("table");
         if (isFailure(answer)) {
             int code = exitCode(arguments, answer);

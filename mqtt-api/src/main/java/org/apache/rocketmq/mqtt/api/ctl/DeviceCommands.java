@@ -48,7 +48,7 @@ final class DeviceCommands {
             Command.put("forwards save NAME URL " + Command.FILTERS, "/forwards/{name}")
                     .options("mode", "batchSize", "maxRequests", "secretFile", "tokenFile", "reason")
                     .help(
-                            "adds or replaces a forward; without --mode, a new one is binary, and a stored one keeps its mode; secret and token stay unless the URL changes, and an empty file removes them")
+                            "adds or replaces a forward, and asks before it drops waiting messages; without --mode, a new one is binary, and a stored one keeps its mode; secret and token stay unless the URL changes, and an empty file removes them")
                     .with(Command.Addition.DIRECTION_WARNING),
             Command.put("forwards bridge NAME URL " + Command.DIRECTED_FILTERS, "/forwards/{name}")
                     .options(
@@ -66,7 +66,7 @@ final class DeviceCommands {
                             "keyFile",
                             "reason")
                     .help(
-                            "adds or replaces a bridge to an mqtt:// or mqtts:// URL, with filters such as out:a/#, in:b/# and both:c/#; login and certificates stay unless the URL changes")
+                            "adds or replaces a bridge to an mqtt:// or mqtts:// URL, with filters such as out:a/#, in:b/# and both:c/#, and asks before it drops waiting messages; login and certificates stay unless the URL changes")
                     .with(Command.Addition.BRIDGE_STATE),
             Command.post("forwards test NAME " + Command.OPTIONAL_BODY, "/forwards/{name}/test")
                     .options("topic", "contentType", "reason")

@@ -3,10 +3,14 @@ package org.apache.rocketmq.mqtt.api.http;
 
 import java.util.List;
 import java.util.Locale;
+import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
 import org.jspecify.annotations.Nullable;
 
 /** A request fails. The message is sent to the client: it names the value and what was expected. */
 public final class ApiException extends RuntimeException {
+
+    /** The query parameter that confirms a change which drops waiting messages. */
+    public static final String DROP_WAITING = "dropWaiting";
 
     private static final long serialVersionUID = 1L;
 
@@ -14,6 +18,9 @@ public final class ApiException extends RuntimeException {
     /** Methods that the path has, if the request used another one. */
     @SuppressWarnings("serial") // never serialized
     private final List<String> allowed;
+
+    @SuppressWarnings("serial") // never serialized
+    private final @Nullable Count dropped;
 
     /** The kinds of errors. Programs rely on the names. */
     public enum Code {
@@ -23,6 +30,7 @@ public final class ApiException extends RuntimeException {
         NOT_FOUND(404, "Not Found"),
         METHOD_NOT_ALLOWED(405, "Method Not Allowed"),
         CONFLICT(409, "Conflict"),
+        DROPS_MESSAGES(409, "Conflict"),
         TOO_LARGE(413, "Content Too Large"),
         KEY_REUSED(422, "Unprocessable Content"),
         TOO_MANY_REQUESTS(429, "Too Many Requests"),
@@ -37,23 +45,25 @@ public final class ApiException extends RuntimeException {
             this.title = title;
         }
 
-        String text() {
+        public String text() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
     public ApiException(Code code, String detail) {
-        this(code, detail, null, List.of());
+        this(code, detail, null, List.of(), null);
     }
 
-    private ApiException(Code code, String detail, @Nullable Throwable cause, List<String> allowed) {
+    private ApiException(
+            Code code, String detail, @Nullable Throwable cause, List<String> allowed, @Nullable Count dropped) {
         super(detail, cause);
         this.code = code;
         this.allowed = allowed;
+        this.dropped = dropped;
     }
 
     public ApiException(Code code, String detail, Throwable cause) {
-        this(code, detail, cause, List.of());
+        this(code, detail, cause, List.of(), null);
     }
 
     /** @param expected what would be valid */
@@ -74,6 +84,20 @@ public final class ApiException extends RuntimeException {
         return new ApiException(Code.CONFLICT, detail);
     }
 
+    /** A change would drop waiting messages, and its request does not confirm that with {@link #DROP_WAITING}. */
+    public static ApiException dropsMessages(Count dropped) {
+        String number = dropped.value() + (dropped.value() == 1 ? " waiting message" : " waiting messages");
+        String effect = dropped.equals(Count.UNKNOWN)
+                ? "may drop waiting messages, which cannot be counted now"
+                : "drops " + (dropped.isExact() ? "" : dropped.isOpen() ? "at least " : "up to ") + number;
+        return new ApiException(
+                Code.DROPS_MESSAGES,
+                "the change " + effect + " (expected: " + DROP_WAITING + "=true to confirm it)",
+                null,
+                List.of(),
+                dropped);
+    }
+
     public static ApiException forbidden(String detail) {
         return new ApiException(Code.FORBIDDEN, detail);
     }
@@ -91,7 +115,13 @@ public final class ApiException extends RuntimeException {
                 Code.METHOD_NOT_ALLOWED,
                 "method: " + method + " (expected: " + String.join(", ", allowed) + ")",
                 null,
-                allowed);
+                allowed,
+                null);
+    }
+
+    @Nullable
+    Count dropped() {
+        return dropped;
     }
 
     List<String> allowed() {

@@ -15,7 +15,7 @@ final class ProblemTest {
     void tellsWhetherASmallerMessageOrALaterRequestWouldSucceed() {
         for (Category category : List.of(Category.REFUSED, Category.FATAL)) {
             assertThat(Problem.of(new CompletionException(GatewayException.tooLarge(category, "message of 5 bytes"))))
-                    .isEqualTo(new Problem("Content Too Large", 413, "too_large", "message of 5 bytes"));
+                    .isEqualTo(new Problem("Content Too Large", 413, "too_large", "message of 5 bytes", null, null));
         }
         assertThat(Problem.of(new GatewayException(Category.REFUSED, "no")).code())
                 .isEqualTo("invalid_request");

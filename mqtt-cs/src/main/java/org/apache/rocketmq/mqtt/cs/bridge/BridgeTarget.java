@@ -11,7 +11,6 @@ import org.apache.rocketmq.mqtt.common.internal.forward.Answer;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.queue.MessageRule;
 import org.apache.rocketmq.mqtt.common.internal.state.Bridge;
 import org.apache.rocketmq.mqtt.common.internal.state.Forward;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -93,28 +92,6 @@ public final class BridgeTarget implements ForwardTarget {
                 Timers.after(loop, PAUSES.pauseMillis(failures++), () -> connect(claim, progress, isResumed));
             }
         });
-    }
-
-    @Override
-    public boolean wants(Message message) {
-        return sends(forward, message);
-    }
-
-    /** Whether a message of the outbound filters crosses. None returns over the bridge that it has crossed before. */
-    static boolean sends(Forward forward, Message message) {
-        Bridge bridge = Objects.requireNonNull(forward.bridge());
-        ClientId publisher = message.publisher();
-        return publisher == null
-                || !Forward.isSession(publisher)
-                || (bridge.relays()
-                        && !publisher.equals(Forward.sessionOf(forward.name()))
-                        && !LoopGuard.hasCrossed(message, bridge));
-    }
-
-    @Override
-    public MessageRule wanted() {
-        MessageRule byHead = MessageRule.taking(this::wants);
-        return (broker, run) -> run.isOrdinary() ? MessageRule.Verdict.TAKEN : byHead.test(broker, run);
     }
 
     @Override

@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * it relays, and those that a server without No Local would send back. Event loop only.
  */
 final class LoopGuard {
-    private static final String NAME = "mqttBridge";
-
     private final Bridge bridge;
     private final UserProperty own;
     private boolean expectsEchoes;
@@ -27,16 +25,7 @@ final class LoopGuard {
 
     LoopGuard(Bridge bridge) {
         this.bridge = bridge;
-        this.own = ownOf(bridge);
-    }
-
-    private static UserProperty ownOf(Bridge bridge) {
-        return new UserProperty(NAME, bridge.clientId().value());
-    }
-
-    /** Any thread. */
-    static boolean hasCrossed(Message message, Bridge bridge) {
-        return message.properties().userProperties().contains(ownOf(bridge));
+        this.own = bridge.mark();
     }
 
     void connected(RemoteClient.Terms terms) {
@@ -52,7 +41,7 @@ final class LoopGuard {
         }
         ClientId publisher = local.publisher();
         boolean isRelayed = bridge.relays() && publisher != null && Forward.isSession(publisher);
-        if ((!isRelayed && !(mayReturn && expectsEchoes)) || hasCrossed(remote, bridge)) {
+        if ((!isRelayed && !(mayReturn && expectsEchoes)) || bridge.hasMarked(remote)) {
             return remote;
         }
         List<UserProperty> all = new ArrayList<>(remote.properties().userProperties());

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.forward.Answer;
+import org.apache.rocketmq.mqtt.common.internal.forward.ForwardContent;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget.Item;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
@@ -101,7 +102,8 @@ final class LostRetained {
     private boolean isMissing(Message local) {
         return local.revision() <= lastRevision
                 && writes.mayLackAtServer(local.topic())
-                && (Forward.sessionOf(forward.name()).equals(local.publisher()) || BridgeTarget.sends(forward, local));
+                && (Forward.sessionOf(forward.name()).equals(local.publisher())
+                        || new ForwardContent(forward).mayCross(local));
     }
 
     private void report(Message local, Answer answer) {

@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.forward.ForwardContent;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.state.Bridge;
 import org.apache.rocketmq.mqtt.common.internal.state.Forward;
@@ -199,7 +200,7 @@ final class MissedRetained implements RemoteClient.Listener {
     }
 
     private boolean isOutbound(Message local) {
-        return BridgeTarget.sends(forward, local)
+        return new ForwardContent(forward).mayCross(local)
                 && forward.filters().stream().anyMatch(filter -> filter.matches(local.topic()));
     }
 

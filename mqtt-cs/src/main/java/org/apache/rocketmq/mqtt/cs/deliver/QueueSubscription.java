@@ -4,6 +4,8 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.backlog.QueueTally;
@@ -214,6 +216,11 @@ public final class QueueSubscription extends SubscriptionTerms {
     public boolean hasPassed(StartPoint point) {
         return point.marks().entrySet().stream().allMatch(end -> seekNextPosition(end.getKey()) >= end.getValue())
                 && deliveries.stream().noneMatch(QueueDelivery::isUnreadable);
+    }
+
+    /** Asks a broker for the end of the queue, so that {@link #hasPassed} knows all messages that it has stored. */
+    public CompletionStage<Void> findUnannounced(String broker) {
+        return Objects.requireNonNull(watch).interest().findUnannounced(broker);
     }
 
     /** The given brokers, and those that have had messages for the subscription. */

@@ -5,14 +5,17 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
 import org.apache.rocketmq.mqtt.common.internal.forward.Answer;
+import org.apache.rocketmq.mqtt.common.internal.forward.ForwardContent;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget.Item;
 import org.apache.rocketmq.mqtt.common.internal.forward.Forwarding;
@@ -21,12 +24,12 @@ import org.apache.rocketmq.mqtt.common.internal.forward.Requests;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
-import org.apache.rocketmq.mqtt.common.internal.queue.MessageRule;
 import org.apache.rocketmq.mqtt.common.internal.state.Forward;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.QueuePosition;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -60,7 +63,8 @@ final class ForwardOutlet implements Outlet {
     private final ForwardProgress progress;
     private final GroupServices loop;
     private final SessionOwner owner;
-    private final QueueName direct;
+    private final ForwardContent content;
+    private final Map<QueueName, Predicate<Message>> choices = new HashMap<>();
     private final Requests<Open> requests;
     private final Meters.Counter accepted;
     private final Meters.Counter deadLetters;
@@ -90,7 +94,7 @@ final class ForwardOutlet implements Outlet {
         this.loop = loop;
         this.log = LogThrottle.everyTenSeconds(loop.host()::nanos);
         this.owner = owner;
-        this.direct = loop.ports().queues().peerQueueOf(Forward.sessionOf(forward.name()));
+        this.content = new ForwardContent(forward);
         this.accepted = loop.ports().meters().counter("mqtt_forwarded", "result", "accepted");
         this.deadLetters = loop.ports().meters().counter("mqtt_forwarded", "result", "dead_letter");
         Executor executor = task -> PortCall.execute(loop.executor(), () -> PortCall.run(task, owner));
@@ -112,6 +116,11 @@ final class ForwardOutlet implements Outlet {
         delivery = source;
     }
 
+    /** @param filter null for the direct queue of the session */
+    void expect(QueueName queue, @Nullable TopicFilter filter) {
+        choices.put(queue, content.choiceIn(filter));
+    }
+
     private MemoryBudget budget() {
         return loop.delivery().cache().budget();
     }
@@ -129,7 +138,7 @@ final class ForwardOutlet implements Outlet {
     public void send(OutgoingMessage outgoing) {
         Message message = outgoing.message();
         Delivery.Queued source = (Delivery.Queued) outgoing.source();
-        if (isChosen(message, source) && progress.open(source, outgoing.storedAtMillis())) {
+        if (includes(outgoing) && progress.open(source, outgoing.storedAtMillis())) {
             Item item = new Item(message, source.broker(), source.place(), outgoing.storedAtMillis());
             // Backend services have no client id, and address a device by its topic.
             String key = message.publisher() == null
@@ -140,22 +149,15 @@ final class ForwardOutlet implements Outlet {
         }
     }
 
-    /** Any publisher can address the direct queue of the session. */
-    private boolean isChosen(Message message, Delivery.Queued source) {
-        return source.queue().equals(direct) ? isRedelivered(message) : target.wants(message);
-    }
-
-    private boolean isRedelivered(Message message) {
-        return Forward.sessionOf(forward.name()).equals(message.publisher()) // an inbound dead letter of a bridge
-                || forward.filters().stream().anyMatch(filter -> filter.matches(message.topic()));
+    @Override
+    public boolean includes(OutgoingMessage outgoing) {
+        Delivery.Queued source = (Delivery.Queued) outgoing.source();
+        return Objects.requireNonNull(choices.get(source.queue())).test(outgoing.message());
     }
 
     private Unread unread() {
         Map<String, List<Long>> done = progress.inherited();
-        MessageRule ofDirect = MessageRule.taking(this::isRedelivered);
-        return DeliveryReport.unread(
-                        delivery(),
-                        all -> all.without(done).and(all.queue().equals(direct) ? ofDirect : target.wanted()))
+        return DeliveryReport.unread(delivery(), all -> all.without(done).and(content.ruleIn(all.filter())))
                 .plus(Count.exactly(progress.openCount()));
     }
 

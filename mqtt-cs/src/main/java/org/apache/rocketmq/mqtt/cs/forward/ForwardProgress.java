@@ -10,6 +10,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.QueuePosition;
@@ -81,6 +82,10 @@ final class ForwardProgress {
         return done;
     }
 
+    boolean hasOpenBefore(StartPoint point) {
+        return logs.entrySet().stream().anyMatch(log -> firstOpen(log.getValue()) < point.at(log.getKey()));
+    }
+
     int openCount() {
         return logs.values().stream().mapToInt(log -> log.open.size()).sum();
     }
@@ -104,14 +109,18 @@ final class ForwardProgress {
                 .orElse(0);
     }
 
-    /** The positions to store, from those up to which the session has read. */
+    /**
+     * The positions to store, from those up to which the session has read.
+     *
+     * @param read without the queues of filters that have ended
+     */
     Map<QueueName, QueuePosition> positions(Map<QueueName, QueuePosition> read) {
         Map<QueueName, QueuePosition> stored = new HashMap<>();
-        read.forEach((queue, position) -> stored.put(queue, withoutOpen(queue, position)));
+        read.forEach((queue, position) -> stored.put(queue, withoutOpen(queue, position, read.keySet())));
         return stored;
     }
 
-    private QueuePosition withoutOpen(QueueName queue, QueuePosition read) {
+    private QueuePosition withoutOpen(QueueName queue, QueuePosition read, Set<QueueName> queues) {
         Set<String> brokers = new HashSet<>(read.early().keySet());
         brokers.addAll(logs.keySet());
         StartPoint next = read.next();
@@ -121,18 +130,26 @@ final class ForwardProgress {
             long start = starts.getOrDefault(queue, StartPoint.EARLIEST).at(broker);
             long from = Math.min(next.at(broker), Math.max(start, firstOpen(log)));
             next = from == next.at(broker) ? next : next.with(broker, from);
+            // A message that was read from the queue of a former filter may be in this queue too. When that filter has
+            // ended, only this list keeps the next session from sending the message again
+            // (ForwardPositionsTest#listsWhatWasDoneForAFilterThatHasEnded).
+            Predicate<QueueName> isListed = source -> source.equals(queue) || !queues.contains(source);
             NavigableSet<Long> done = new TreeSet<>(read.earlyAt(broker));
             done.removeIf(log.open::containsKey);
             log.ahead.forEach((position, source) -> {
-                if (source.equals(queue)) {
+                if (isListed.test(source)) {
                     done.add(position);
                 }
             });
             NavigableSet<Long> inherited = log.inherited.get(queue);
             if (inherited != null) {
                 inherited.headSet(from).clear();
-                done.addAll(inherited);
             }
+            log.inherited.forEach((source, positions) -> {
+                if (isListed.test(source)) {
+                    done.addAll(positions);
+                }
+            });
             ahead.put(broker, done.tailSet(from).stream().limit(MOST_AHEAD).toList());
         }
         return new QueuePosition(null, next, ahead);

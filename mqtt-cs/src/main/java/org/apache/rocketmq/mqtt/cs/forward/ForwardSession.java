@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.forward;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,7 +11,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.forward.ForwardContent;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.forward.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.state.Forward;
@@ -28,9 +31,11 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Timers;
+import org.apache.rocketmq.mqtt.cs.deliver.QueueSubscription;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.deliver.memory.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.outlet.Receiver;
+import org.apache.rocketmq.mqtt.cs.deliver.position.StartPoints;
 import org.apache.rocketmq.mqtt.cs.group.ClientlessSession;
 import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
@@ -49,6 +54,7 @@ final class ForwardSession extends ClientlessSession {
     final Forward forward;
 
     private final ForwardTarget target;
+    private final Supplier<CompletionStage<Boolean>> isStored;
     private final Consumer<Boolean> onEnd;
     private final ClientId id;
 
@@ -56,76 +62,149 @@ final class ForwardSession extends ClientlessSession {
 
     private @Nullable SessionDelivery delivery;
     private @Nullable ForwardOutlet outlet;
+    private @Nullable FormerFilters former;
     private @Nullable Future<?> commits;
     private Map<QueueName, QueuePosition> committed = Map.of();
 
-    /** @param onEnd called once: whether the session has failed */
-    ForwardSession(Forward forward, ForwardTarget target, GroupServices loop, Consumer<Boolean> onEnd) {
+    /**
+     * @param isStored whether the metadata has this version of the forward
+     * @param onEnd called once: whether the session has failed
+     */
+    ForwardSession(
+            Forward forward,
+            ForwardTarget target,
+            GroupServices loop,
+            Supplier<CompletionStage<Boolean>> isStored,
+            Consumer<Boolean> onEnd) {
         super(loop, Forward.sessionOf(forward.name()), ClaimRequest.LONGEST);
         this.forward = forward;
         this.target = target;
-
+        this.isStored = isStored;
         this.onEnd = onEnd;
         this.id = Forward.sessionOf(forward.name());
     }
 
+    /**
+     * This gateway may have missed a change, and take the forward from a gateway that has applied it. With the old filters,
+     * it would drop the messages of the new ones. See {@code ForwardVersionTest#aGatewayThatHasMissedAChangeStartsOnlyTheNewVersion}.
+     */
     @Override
     protected void begin(Claim claim, SessionState state) {
+        call(isStored, isLatest -> {
+            if (!isLatest) {
+                close(End.UNAVAILABLE);
+            } else if (isOpen()) {
+                open(claim, state);
+            }
+        });
+    }
+
+    private void open(Claim claim, SessionState state) {
         target.start(
                 claim,
                 millis -> CompletableFuture.supplyAsync(
                         () -> outlet != null && isOpen() && outlet.isDoneUpTo(millis), executor()),
                 !state.subscriptions().isEmpty());
-        subscribe(0, state);
+        ForwardContent content = new ForwardContent(forward);
+        List<TopicFilter> filters = Stream.concat(forward.filters().stream(), state.subscriptions().keySet().stream())
+                .distinct()
+                .filter(content::reads)
+                .toList();
+        subscribe(filters, 0, state, readUpTo(state));
     }
 
-    /** Takes the filters one after the other, from an index on. */
-    private void subscribe(int index, SessionState state) {
-        if (index == forward.filters().size()) {
+    /** How far earlier sessions have read. A new filter that began before that would repeat their messages. */
+    private StartPoint readUpTo(SessionState state) {
+        return state.subscriptions().keySet().stream()
+                .map(filter -> state.positions().getOrDefault(queues.queueOf(filter), StartPoint.EARLIEST))
+                .reduce(StartPoint.EARLIEST, StartPoints::later);
+    }
+
+    /**
+     * Takes the filters one after the other, from an index on.
+     *
+     * @param filters the present ones, and the {@link FormerFilters}
+     */
+    private void subscribe(List<TopicFilter> filters, int index, SessionState state, StartPoint earliest) {
+        if (index == filters.size()) {
             state.subscriptions().keySet().stream()
-                    .filter(filter -> !forward.filters().contains(filter))
+                    .filter(filter -> !filters.contains(filter))
                     .forEach(filter -> writer().add(unsubscribed(filter)));
-            writer().flush(() -> deliver(state));
+            writer().flush(() -> deliver(filters, state));
             return;
         }
-        TopicFilter filter = forward.filters().get(index);
+        TopicFilter filter = filters.get(index);
         addRoute(filter, () -> {
             if (state.subscriptions().containsKey(filter)) {
-                subscribe(index + 1, state);
+                subscribe(filters, index + 1, state, earliest);
                 return;
             }
             call(() -> queues.startPoint(filter), from -> {
                 if (isOpen()) {
-                    SessionChange change =
-                            new SessionChange.Subscribed(filter, Qos.AT_LEAST_ONCE, queues.queueOf(filter), from);
+                    SessionChange change = new SessionChange.Subscribed(
+                            filter, Qos.AT_LEAST_ONCE, queues.queueOf(filter), StartPoints.later(from, earliest));
                     writer().add(change);
-                    subscribe(index + 1, state.after(List.of(change)));
+                    subscribe(filters, index + 1, state.after(List.of(change)), earliest);
                 }
             });
         });
     }
 
-    private void deliver(SessionState state) {
+    private void deliver(List<TopicFilter> filters, SessionState state) {
         StartPoint now = queues.recentPoint();
         QueueName direct = queues.peerQueueOf(id); // for dead letters that an operator sends again
         Map<QueueName, StartPoint> starts = new HashMap<>();
-        Stream.concat(forward.filters().stream().map(queues::queueOf), Stream.of(direct))
+        Stream.concat(filters.stream().map(queues::queueOf), Stream.of(direct))
                 .forEach(queue -> starts.put(queue, state.positions().getOrDefault(queue, now)));
-        ForwardOutlet opened = new ForwardOutlet(forward, target, new ForwardProgress(starts, state), loop, this);
+        ForwardProgress progress = new ForwardProgress(starts, state);
+        ForwardOutlet opened = new ForwardOutlet(forward, target, progress, loop, this);
         SessionDelivery started = new SessionDelivery(
                 loop.delivery(), this, opened, new Receiver(id, 1, false, false, true, false), SessionWriter.NONE);
         opened.takeFrom(started);
         outlet = opened;
         delivery = started;
         Absence none = new Absence(loop.host(), queues, this); // never ended, so no message counts as missed
-        for (TopicFilter filter : forward.filters()) {
+        Map<TopicFilter, QueueSubscription> replaced = new LinkedHashMap<>();
+        for (TopicFilter filter : filters) {
             QueueName queue = queues.queueOf(filter);
-            started.resume(queue, starts.getOrDefault(queue, now), none, Qos.AT_MOST_ONCE)
-                    .grant(new Subscription(filter, Qos.AT_MOST_ONCE));
+            opened.expect(queue, filter);
+            QueueSubscription subscription =
+                    started.resume(queue, starts.getOrDefault(queue, now), none, Qos.AT_MOST_ONCE);
+            subscription.grant(new Subscription(filter, Qos.AT_MOST_ONCE));
+            if (!forward.filters().contains(filter)) {
+                replaced.put(filter, subscription);
+            }
         }
+        opened.expect(direct, null);
         started.resume(direct, starts.getOrDefault(direct, now), none, Qos.AT_MOST_ONCE);
+        former = replaced.isEmpty() ? null : new FormerFilters(this, replaced);
         long interval = loop.settings().commitInterval().toMillis();
-        commits = executor().scheduleWithFixedDelay(this::commit, 0, interval, TimeUnit.MILLISECONDS);
+        commits =
+                executor().scheduleWithFixedDelay(() -> proceed(progress, started), 0, interval, TimeUnit.MILLISECONDS);
+    }
+
+    private void proceed(ForwardProgress progress, SessionDelivery reader) {
+        FormerFilters ending = former;
+        if (ending == null || !ending.areDone(progress)) {
+            commit();
+            return;
+        }
+        former = null;
+        ending.subscriptions.values().forEach(reader::unsubscribe);
+        commit(); // the other queues take over the lists of what is done, before these lists end
+        for (TopicFilter filter : ending.subscriptions.keySet()) {
+            writer().add(unsubscribed(filter));
+            removeRouteForGood(filter);
+        }
+        writer().flush(() -> {});
+    }
+
+    CompletionStage<Void> storeProgress() {
+        if (!isOpen()) {
+            return CompletableFuture.completedStage(null);
+        }
+        commit();
+        return writer().flush();
     }
 
     private void commit() {

@@ -25,13 +25,18 @@ final class Forwarder implements Duty {
 
     private final GroupServices loop;
     private final Function<Forward, ForwardTarget> targets;
+    private final Function<Forward, CompletionStage<Boolean>> isCurrent;
     private volatile @Nullable Forward wanted;
     private boolean holdsDuty;
     private volatile @Nullable ForwardSession session;
 
-    Forwarder(GroupServices loop, Function<Forward, ForwardTarget> targets) {
+    Forwarder(
+            GroupServices loop,
+            Function<Forward, ForwardTarget> targets,
+            Function<Forward, CompletionStage<Boolean>> isCurrent) {
         this.loop = loop;
         this.targets = targets;
+        this.isCurrent = isCurrent;
     }
 
     /**
@@ -86,7 +91,8 @@ final class Forwarder implements Duty {
             return present.stop();
         }
         if (present == null && forward != null) {
-            ForwardSession started = new ForwardSession(forward, targets.apply(forward), loop, this::ended);
+            ForwardSession started = new ForwardSession(
+                    forward, targets.apply(forward), loop, () -> isCurrent.apply(forward), this::ended);
             session = started;
             started.start();
         }
@@ -98,6 +104,13 @@ final class Forwarder implements Duty {
         if (!loop.executor().isShuttingDown()) {
             Timers.after(loop.executor(), hasFailed ? RESTART_MILLIS : 0, this::update);
         }
+    }
+
+    CompletionStage<Void> storeProgress() {
+        ForwardSession present = session;
+        return present == null
+                ? CompletableFuture.completedStage(null)
+                : Stages.start(present::storeProgress, loop.executor());
     }
 
     CompletableFuture<Optional<Forwarding.Status>> status() {

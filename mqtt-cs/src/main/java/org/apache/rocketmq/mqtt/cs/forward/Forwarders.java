@@ -91,8 +91,19 @@ public final class Forwarders implements Forwarding {
                 .toList());
     }
 
+    /** Whether the metadata has this version of the forward. If not, this node reads the forwards again. */
+    private CompletionStage<Boolean> isCurrent(Forward forward) {
+        return stored.load().thenApply(all -> {
+            boolean isStored = all.contains(forward);
+            if (!isStored) {
+                var _ = reload();
+            }
+            return isStored;
+        });
+    }
+
     private Forwarder join(String name) {
-        Forwarder forwarder = new Forwarder(loops.get(byName.size() % loops.size()), targets);
+        Forwarder forwarder = new Forwarder(loops.get(byName.size() % loops.size()), targets, this::isCurrent);
         duties.join("forward/" + name, forwarder);
         return forwarder;
     }
@@ -100,6 +111,12 @@ public final class Forwarders implements Forwarding {
     @Override
     public synchronized CompletionStage<List<Status>> running() {
         return Stages.found(byName.values().stream().map(Forwarder::status).toList());
+    }
+
+    @Override
+    public synchronized CompletionStage<Void> storeProgress(String name) {
+        Forwarder forwarder = byName.get(name);
+        return forwarder == null ? CompletableFuture.completedStage(null) : forwarder.storeProgress();
     }
 
     @Override

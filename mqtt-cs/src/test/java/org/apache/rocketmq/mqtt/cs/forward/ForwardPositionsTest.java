@@ -49,6 +49,21 @@ final class ForwardPositionsTest {
     }
 
     @Test
+    void listsWhatWasDoneForAFilterThatHasEnded() {
+        SessionState stored = SessionState.EMPTY.after(
+                List.of(new SessionChange.Moved(OLD, "b", 0), new SessionChange.SentAhead(OLD, "b", List.of(70L))));
+        ForwardProgress progress = new ForwardProgress(STARTS, stored);
+        List.of(30L, 40L, 50L).forEach(position -> progress.open(message(OLD, position), position));
+        progress.done(message(OLD, 50));
+        assertThat(progress.hasOpenBefore(at(35))).isTrue();
+
+        progress.done(message(OLD, 30));
+
+        assertThat(progress.hasOpenBefore(at(35))).isFalse();
+        assertThat(progress.positions(Map.of(NEW, position(51)))).isEqualTo(Map.of(NEW, position(40, 50L, 70L)));
+    }
+
+    @Test
     void skipsAndKeepsWhatAnEarlierSessionHasDone() {
         List<Long> done = LongStream.range(11, 5_000).boxed().toList();
         SessionState stored = SessionState.EMPTY.after(

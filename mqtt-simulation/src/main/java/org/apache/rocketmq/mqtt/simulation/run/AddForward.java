@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.simulation.run;
 
 import java.net.URI;
 import java.time.Duration;
-import java.util.List;
 import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.internal.state.Forward;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -41,15 +40,16 @@ record AddForward(Duration at, int batchSize, int maxRequests, ForwardReceiver.H
                         ForwardReceiver.Habits.INVALID));
     }
 
-    void perform(Cluster cluster, History history) {
+    ForwardMember perform(Cluster cluster, History history) {
         ForwardReceiver receiver = new ForwardReceiver(cluster.world(), history, FILTER, habits);
         cluster.forwardTo(receiver::targetIn);
         receiver.member.add(
                 cluster,
-                version -> new Forward(
+                FILTER,
+                filters -> version -> new Forward(
                         "all",
                         URI.create("http://receiver.invalid/"),
-                        List.of(FILTER),
+                        filters,
                         batchSize,
                         "",
                         "",
@@ -57,6 +57,7 @@ record AddForward(Duration at, int batchSize, int maxRequests, ForwardReceiver.H
                         batchSize == 1 ? Forward.Mode.STRUCTURED : Forward.Mode.BATCHED,
                         maxRequests),
                 status -> true);
+        return receiver.member;
     }
 
     @Override

@@ -48,7 +48,7 @@ final class BridgeScene {
     private final Supplier<List<Disturbance>> faults;
     private final Machine machine;
     private final OtherServer server;
-    private final ForwardMember member;
+    final ForwardMember member;
     private final List<Finding> findings = new ArrayList<>();
     private final BitSet stored = new BitSet();
     private int published;
@@ -83,8 +83,13 @@ final class BridgeScene {
                 false);
         member.add(
                 cluster,
-                version -> Forward.ofBridge(
-                        "bridge", URI.create("mqtt://other.invalid"), List.of(OUTBOUND, BOTH), version, bridge),
+                OUTBOUND,
+                filters -> version -> Forward.ofBridge(
+                        "bridge",
+                        URI.create("mqtt://other.invalid"),
+                        Stream.concat(filters.stream(), Stream.of(BOTH)).toList(),
+                        version,
+                        bridge),
                 status -> status.bridge() != null);
         step.outages().forEach(outage -> world.after(outage.after(), () -> disturb(outage)));
         publish();

@@ -2,7 +2,10 @@
 package org.apache.rocketmq.mqtt.simulation.run;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.forward.Forwarding;
@@ -17,6 +20,7 @@ import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Session;
 import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 import org.apache.rocketmq.mqtt.simulation.history.Times;
+import org.jspecify.annotations.Nullable;
 
 /** The far end of a forward or bridge. The checks see it as the member of a group. */
 final class ForwardMember {
@@ -25,6 +29,9 @@ final class ForwardMember {
 
     final Subscription subscription;
     private final History history;
+
+    /** Makes the forward from its filters; null until it is added. */
+    private @Nullable Function<List<TopicFilter>, LongFunction<Forward>> ofFilters;
 
     ForwardMember(History history, String name, String group, TopicFilter filter) {
         this.history = history;
@@ -38,10 +45,17 @@ final class ForwardMember {
     }
 
     /** Adds the forward with the calls of the REST API. The operator may rely on it when a gateway lists it as running. */
-    void add(Cluster cluster, LongFunction<Forward> ofVersion, Predicate<Forwarding.Status> isIt) {
+    void add(
+            Cluster cluster,
+            TopicFilter filter,
+            Function<List<TopicFilter>, LongFunction<Forward>> made,
+            Predicate<Forwarding.Status> isIt) {
+        ofFilters = made;
         cluster.gateway(0).tell(gateway -> {
-            CompletionStage<Void> _ =
-                    gateway.devices().forwards().put(ofVersion).thenRun(() -> awaitRunning(cluster, isIt));
+            CompletionStage<Void> _ = gateway.devices()
+                    .forwards()
+                    .put(made.apply(List.of(filter)))
+                    .thenRun(() -> awaitRunning(cluster, isIt));
         });
     }
 
@@ -63,6 +77,28 @@ final class ForwardMember {
             });
         }
         cluster.world().after(CHECK, () -> awaitRunning(cluster, isIt));
+    }
+
+    /**
+     * Saves the forward with other filters, and tells the gateways that run. The others find the change by themselves. The
+     * operator gives up if the forward does not run yet, or the request fails.
+     */
+    void change(Cluster cluster, ChangeForward step, Runnable onSaved) {
+        if (subscription.granted == Times.NEVER) {
+            return;
+        }
+        LongFunction<Forward> changed = Objects.requireNonNull(ofFilters).apply(step.filters());
+        cluster.gateway(step.gateway() % cluster.gatewayCount()).tell(gateway -> {
+            CompletionStage<Void> _ = gateway.devices().forwards().put(changed).thenRun(() -> {
+                onSaved.run();
+                for (int i = 0; i < cluster.gatewayCount(); i++) {
+                    cluster.gateway(i).tell(each -> {
+                        CompletionStage<Void> _ =
+                                each.devices().forwarding().get().reload();
+                    });
+                }
+            });
+        });
     }
 
     void fails() {

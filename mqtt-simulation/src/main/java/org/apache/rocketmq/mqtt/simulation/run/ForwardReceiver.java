@@ -66,6 +66,7 @@ final class ForwardReceiver {
                         .plusNanos(Math.max(0, createdAt + habits.silence.toNanos() - history.now()));
                 List<Message> messages = items.stream()
                         .flatMap(item -> history.find(item.message().payload().bytes()).stream())
+                        .filter(member.subscription::matches) // only some versions of a changed forward have the others
                         .toList();
                 Answer answer = answerTo(messages);
                 if (!answer.equals(Answer.ACCEPTED)) {

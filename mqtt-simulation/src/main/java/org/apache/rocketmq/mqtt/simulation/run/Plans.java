@@ -153,14 +153,17 @@ public final class Plans {
         RandomGenerator operator = new SeededRandom(seed, "operator");
         long latest = isSick ? EARLIEST_SICKNESS_MILLIS / 2 : millis / 3;
         int rarity = isSick ? 2 : 4;
+        RandomGenerator changes = new SeededRandom(seed, "changes of forwards");
         if (operator.nextInt(rarity) == 0) {
             steps.add(AddForward.random(BEGIN.plusMillis(operator.nextLong(latest)), operator, !isSick));
+            steps.addAll(ChangeForward.random(changes, BEGIN.plusMillis(latest), millis - latest, faults, true));
         } else if (operator.nextInt(rarity) == 0) {
             steps.add(AddBridge.random(
                     operator,
                     BEGIN.plusMillis(operator.nextLong(latest)),
                     millis * 2 / 3,
                     !faults.isEmpty() && !isSick));
+            steps.addAll(ChangeForward.random(changes, BEGIN.plusMillis(latest), millis - latest, faults, false));
         }
         if (wanted == null && new SeededRandom(seed, "release").nextBoolean()) {
             variant = new Variant(

@@ -64,6 +64,7 @@ public final class Run {
     private final List<Finding> findings = new ArrayList<>();
     private final SortedMap<String, Long> counts = new TreeMap<>();
     private @Nullable BridgeScene bridge;
+    private @Nullable ForwardMember forward;
     private @Nullable Clients twins;
 
     private Run(World world, Plan<Variant> plan) {
@@ -173,10 +174,17 @@ public final class Run {
                 world.note("STEP " + step);
                 bridge = new BridgeScene(added, cluster, clients.history(), faults::disturbances);
                 bridge.begin();
+                forward = bridge.member;
             }
-            case AddForward forward -> {
+            case AddForward added -> {
                 world.note("STEP " + step);
-                forward.perform(cluster, clients.history());
+                forward = added.perform(cluster, clients.history());
+            }
+            case ChangeForward change -> {
+                world.note("STEP " + step);
+                if (forward != null) {
+                    forward.change(cluster, change, () -> counts.merge("changes of the forward", 1L, Long::sum));
+                }
             }
             default -> {
                 world.note("STEP " + step);

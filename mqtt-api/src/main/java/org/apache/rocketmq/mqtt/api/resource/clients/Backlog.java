@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.api.resource.clients;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
 import org.apache.rocketmq.mqtt.common.internal.backlog.QueueBacklog;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
 import org.apache.rocketmq.mqtt.common.internal.backlog.UnreadQueue;
+import org.apache.rocketmq.mqtt.common.internal.forward.ForwardChange;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.queue.MessageRule;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
@@ -142,6 +144,30 @@ public record Backlog(LightQueues queues, StoredQueues stored, BacklogLimits lim
                 .map(each -> content.narrow(each).and(trimmed))
                 .toList();
         return count(queue, unread, Effort.STORED);
+    }
+
+    /** From the stored session of a forward: the waiting messages that a change of the forward drops. */
+    public CompletionStage<Count> droppedBy(ForwardChange change, ClientDirectory.Found forward) {
+        SessionState state = forward.state();
+        List<UnreadQueue> dropped = Stream.concat(
+                        state.subscriptions().keySet().stream()
+                                .flatMap(filter -> unread(state, queues.queueOf(filter), filter)),
+                        unread(state, queues.peerQueueOf(forward.entry().client()), null))
+                .flatMap(each -> change.droppedIn(each.filter()).map(each::and).stream())
+                .map(each -> withoutDone(each, state))
+                .toList();
+        return BacklogCounter.of(stored)
+                .count(new BacklogQuery(dropped, limits, true, host.millis()), Effort.STORED)
+                .thenApply(BacklogCount::messages);
+    }
+
+    /** A forward lists a message as done for only one of the queues that have it. */
+    private static UnreadQueue withoutDone(UnreadQueue all, SessionState forward) {
+        UnreadQueue waiting = all;
+        for (Map<String, List<Long>> done : forward.sentAhead().values()) {
+            waiting = waiting.without(done);
+        }
+        return waiting;
     }
 
     /** Messages of QoS 0 wait only while a gateway reads for the session. */

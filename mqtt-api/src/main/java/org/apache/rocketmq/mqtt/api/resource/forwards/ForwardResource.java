@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.api.resource.clients.ClientResource;
 import org.apache.rocketmq.mqtt.common.http.Urls;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
+import org.apache.rocketmq.mqtt.common.internal.forward.ForwardChange;
 import org.apache.rocketmq.mqtt.common.internal.forward.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.forward.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
@@ -33,6 +34,7 @@ import org.apache.rocketmq.mqtt.common.internal.state.StoredForwards;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.jspecify.annotations.Nullable;
 
 /** The forwards of the cluster. Only admins change them, since a forward gets messages without an access rule. */
@@ -49,6 +51,9 @@ public final class ForwardResource {
     private final Nodes nodes;
     private final Tenants tenants;
     private final Operation<Question, Part> read;
+    private final Operation<Named, Named> storeProgress;
+
+    record Named(String name) {}
 
     record Question(boolean reloads) {}
 
@@ -129,6 +134,11 @@ public final class ForwardResource {
             CompletionStage<Void> current = question.reloads ? here.reload() : CompletableFuture.completedStage(null);
             return current.thenCompose(done -> here.running()).thenCompose(this::count);
         });
+        this.storeProgress = calls.define(
+                "forwards.storeProgress",
+                Named.class,
+                Named.class,
+                forward -> forwarding.get().storeProgress(forward.name).thenApply(done -> forward));
     }
 
     private CompletionStage<Part> count(List<Forwarding.Status> running) {
@@ -256,6 +266,7 @@ public final class ForwardResource {
             throw ApiException.invalidText("name", name, "1 to 64 letters, digits, _ and -, first a letter or digit");
         }
         ForwardRequest wanted = request.body(ForwardRequest.class);
+        boolean mayDrop = request.flag(ApiException.DROP_WAITING, false);
         if (!tenants.isActive(tenant)) {
             throw ApiException.conflict("tenant: " + tenant + " (expected: an active one)");
         }
@@ -270,9 +281,33 @@ public final class ForwardResource {
                     LongFunction<Forward> given = wanted.forward(name, before, checks, host);
                     LongFunction<Forward> versioned = version -> qualified(given.apply(version), tenant);
                     checkBridge(versioned.apply(0), all);
-                    return stored.put(versioned);
+                    CompletionStage<Void> checked = before == null || mayDrop
+                            ? CompletableFuture.completedStage(null)
+                            : requireNoneDropped(before.in(tenant), versioned.apply(0));
+                    return checked.thenCompose(kept -> stored.put(versioned));
                 })
                 .thenCompose(forward -> awaitRunning(forward, 1).thenCompose(running -> describe(forward, request)));
+    }
+
+    /**
+     * Counts in the stored session, which needs no running forward. If its gateway does not answer, the count includes the
+     * messages that were forwarded in the last second.
+     */
+    private CompletionStage<Void> requireNoneDropped(Forward before, Forward after) {
+        ForwardChange change = new ForwardChange(before, after, !nodes.allSupport(Feature.FORMAT_7));
+        if (!change.mayDrop()) {
+            return CompletableFuture.completedStage(null);
+        }
+        return storeProgress
+                .askLiving(new Named(before.name()))
+                .thenCompose(answers -> clients.directory().find(Forward.sessionOf(before.name())))
+                .thenCompose(session -> session.map(found -> clients.backlog().droppedBy(change, found))
+                        .orElseGet(() -> CompletableFuture.completedStage(Count.ZERO)))
+                .thenAccept(dropped -> {
+                    if (!dropped.equals(Count.ZERO)) {
+                        throw ApiException.dropsMessages(dropped);
+                    }
+                });
     }
 
     private static void checkBridge(Forward saved, List<Forward> all) {

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The settings and the state of a bridge, and the form that adds or changes one. */
 import { html, nothing } from '../lit/lit-html.js';
-import { call } from '../core/api.js';
 import { ago, number, visible } from '../core/format.js';
 import { t } from '../core/texts.js';
-import { act } from './notice.js';
+import { saveForward } from './forwards.js';
 
 const SECRETS = ['password', 'trustedCertificates', 'certificate', 'key'];
 
@@ -91,8 +90,9 @@ function save(event, former) {
     username: fields.username,
     ...Object.fromEntries(SECRETS.map((key) => [key, secret(key)])),
   };
-  return act(
-    () => call('saveForward', { name }, { body: { url: fields.url, filters: lines('filters'), bridge } }),
+  return saveForward(
+    name,
+    { url: fields.url, filters: lines('filters'), bridge },
     () => {
       for (const key of former ? SECRETS : ['name', 'url', 'filters', 'inbound', 'clientId', ...SECRETS]) form.elements[key].value = '';
       form.closest('details').open = false;

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The state of a forward, and the form that adds or changes one. */
 import { html, nothing } from '../lit/lit-html.js';
-import { call } from '../core/api.js';
+import { call, Problem } from '../core/api.js';
 import { attention } from '../core/contract.js';
-import { secondsSince, visible } from '../core/format.js';
+import { counted, secondsSince, visible } from '../core/format.js';
 import { link } from '../core/route.js';
 import { t } from '../core/texts.js';
+import { confirm } from './confirm.js';
 import { act } from './notice.js';
 
 /** The name of its view. The API has one list for both kinds. @param {any} forward */
@@ -61,6 +62,23 @@ function useMode({ target: { form, value } }) {
   maxRequests.value = hasBatches(value) ? '1' : '100';
 }
 
+/**
+ * Saves a forward or a bridge. If that would drop waiting messages, it asks first.
+ *
+ * @param {string} name @param {unknown} body @param {() => {text: unknown}} describe
+ */
+export function saveForward(name, body, describe) {
+  const request = () =>
+    call('saveForward', { name }, { body }).catch(async (problem) => {
+      if (!(problem instanceof Problem) || problem.code !== 'drops_messages') throw problem;
+      const { dropped, droppedBound } = problem;
+      const text = dropped > 0 ? t('forward.drop.text', { count: counted(dropped, droppedBound) }) : t('forward.drop.unknown');
+      const answer = await confirm({ title: t('forward.drop.title', { name }), text, action: t('forward.drop.action') });
+      return answer && call('saveForward', { name, dropWaiting: true, reason: answer.reason }, { body });
+    });
+  return act(request, (saved) => (saved ? describe() : undefined));
+}
+
 function save(event, former) {
   event.preventDefault();
   const form = event.target;
@@ -69,8 +87,9 @@ function save(event, former) {
   const secret = (key) => (fields[`no-${key}`] ? '' : fields[key] || undefined);
   const format = { mode: fields.mode, batchSize: Number(fields.batchSize ?? 1), maxRequests: Number(fields.maxRequests) };
   const body = { url: fields.url, filters: fields.filters.split(/\r?\n/).filter(Boolean), ...format, secret: secret('secret'), token: secret('token') };
-  return act(
-    () => call('saveForward', { name }, { body }),
+  return saveForward(
+    name,
+    body,
     () => {
       for (const key of former ? ['secret', 'token'] : ['name', 'url', 'filters', 'secret', 'token']) form.elements[key].value = '';
       form.closest('details').open = false;

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.queue.MessageRule;
 import org.apache.rocketmq.mqtt.common.internal.state.Bridge;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
@@ -19,16 +18,6 @@ public interface ForwardTarget extends AutoCloseable {
      * @param isResumed whether the session had filters already, so that messages may wait in it
      */
     default void start(SessionStore.Claim claim, Progress progress, boolean isResumed) {}
-
-    /** False for a message of its filters that is skipped. */
-    default boolean wants(Message message) {
-        return true;
-    }
-
-    /** The same for a count of the waiting messages. */
-    default MessageRule wanted() {
-        return MessageRule.ALL;
-    }
 
     /**
      * Makes one attempt to send messages in their order. A bridge keeps them until it has a final answer for each.

@@ -15,6 +15,9 @@ public interface Forwarding {
 
     CompletionStage<List<Status>> running();
 
+    /** Completes when the stored session of a forward has all that this node has forwarded so far. */
+    CompletionStage<Void> storeProgress(String name);
+
     /** Sends one message from this node, beside the session of the forward. */
     CompletionStage<ForwardTarget.Trial> test(Forward forward, ForwardTarget.Item message);
 

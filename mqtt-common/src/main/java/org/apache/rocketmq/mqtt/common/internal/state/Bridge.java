@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.internal.topic.FilterComparison;
 import org.apache.rocketmq.mqtt.common.internal.topic.TenantMessages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -128,6 +129,15 @@ public record Bridge(
     /** Whether a text begins like a filter of {@code mqttctl forwards bridge}. */
     public static boolean beginsWithDirection(String filter) {
         return filter.startsWith("in:") || filter.startsWith("out:") || filter.startsWith("both:");
+    }
+
+    /** The user property with which the bridge marks messages that could return to it. */
+    public UserProperty mark() {
+        return new UserProperty("mqttBridge", clientId.value());
+    }
+
+    public boolean hasMarked(Message message) {
+        return message.properties().userProperties().contains(mark());
     }
 
     public Bridge withClientId(ClientId other) {
