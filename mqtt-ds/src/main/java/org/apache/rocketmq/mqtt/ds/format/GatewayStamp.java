@@ -13,12 +13,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The stamp names the unique key of its message. A service's new message has another key. A message that a service
  * received and sends again keeps its key, but has properties that RocketMQ's consumers add. A stamp without a key is
- * always taken as true.
+ * taken as true. A service may have properties of its own with these names, so the stamp has a fixed value, and a key
+ * counts only beside the stamp or the digest.
  */
 public final class GatewayStamp {
 
+    private static final String VALUE = "1";
+
     /** Selects at the broker the messages for which {@link #isOn} is false. */
-    public static final String SQL_IS_ABSENT = "(" + MessageProperties.GATEWAY + " IS NULL OR ("
+    public static final String SQL_IS_ABSENT = "(" + MessageProperties.GATEWAY + " IS NULL OR "
+            + MessageProperties.GATEWAY + " <> '" + VALUE + "' OR ("
             + MessageProperties.STAMPED_KEY + " IS NOT NULL AND ("
             + MessageProperties.STAMPED_KEY + " <> " + MessageProperties.UNIQUE_KEY + " OR "
             + MessageConst.PROPERTY_MAX_OFFSET + " IS NOT NULL OR "
@@ -29,7 +33,7 @@ public final class GatewayStamp {
     /** Gives a gateway's message its unique key, and the stamp that names it. */
     static void put(Map<String, String> properties, String uniqueKey) {
         properties.put(MessageProperties.UNIQUE_KEY, uniqueKey);
-        properties.put(MessageProperties.GATEWAY, "1");
+        properties.put(MessageProperties.GATEWAY, VALUE);
         properties.put(MessageProperties.STAMPED_KEY, uniqueKey);
     }
 
@@ -40,7 +44,7 @@ public final class GatewayStamp {
 
     /** The same for a message in another form, with a function that finds a property by its name. */
     public static <T> boolean isOn(T message, BiFunction<T, String, @Nullable String> property) {
-        return property.apply(message, MessageProperties.GATEWAY) != null && !isCopied(message, property);
+        return VALUE.equals(property.apply(message, MessageProperties.GATEWAY)) && !isCopied(message, property);
     }
 
     /** The unique key of the message from which a copy was made. */
@@ -59,6 +63,8 @@ public final class GatewayStamp {
         return stamped != null
                 && (!stamped.equals(property.apply(message, MessageProperties.UNIQUE_KEY))
                         || property.apply(message, MessageConst.PROPERTY_MAX_OFFSET) != null
-                        || property.apply(message, MessageConst.PROPERTY_CONSUME_START_TIMESTAMP) != null);
+                        || property.apply(message, MessageConst.PROPERTY_CONSUME_START_TIMESTAMP) != null)
+                && (VALUE.equals(property.apply(message, MessageProperties.GATEWAY))
+                        || property.apply(message, MessageProperties.DIGEST) != null);
     }
 }

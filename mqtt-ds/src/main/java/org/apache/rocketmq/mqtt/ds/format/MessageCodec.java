@@ -66,6 +66,11 @@ public final class MessageCodec {
             GatewayStamp.put(properties, Reference.keyOf(receipt.messageId()));
         }
 
+        /** False only after {@link #encodeForServices}, for large properties of MQTT 5.0. */
+        public boolean hasRoomForQueues() {
+            return Mqtt5PropertyWriter.leavesRoomForQueues(properties);
+        }
+
         public boolean isAtMostOnce() {
             return levelOf(Qos.AT_MOST_ONCE).equals(properties.get(MessageProperties.QOS));
         }
@@ -103,7 +108,20 @@ public final class MessageCodec {
         }
     }
 
+    /** The form for gateways of each format. It has room for light queues, but may have MQTT properties in the body. */
     public static Encoded encode(Message message, String uniqueKey) {
+        return encode(message, uniqueKey, false);
+    }
+
+    /**
+     * The form for services, whose body has only those MQTT properties that are too large for RocketMQ. Gateways read it
+     * from format 7 on. It may have no {@linkplain Encoded#hasRoomForQueues room for light queues}.
+     */
+    public static Encoded encodeForServices(Message message, String uniqueKey) {
+        return encode(message, uniqueKey, true);
+    }
+
+    private static Encoded encode(Message message, String uniqueKey, boolean isForServices) {
         Map<String, String> properties = new LinkedHashMap<>();
         GatewayStamp.put(properties, uniqueKey);
         if (message.publisher() != null) {
@@ -135,7 +153,7 @@ public final class MessageCodec {
         } else {
             properties.put(MessageProperties.TOPIC, localTopic);
         }
-        byte[] others = Mqtt5PropertyWriter.write(message.properties(), properties);
+        byte[] others = Mqtt5PropertyWriter.write(message.properties(), properties, isForServices);
         if (others.length > 0) {
             properties.put(MessageProperties.PROPERTIES_IN_BODY, Integer.toString(others.length));
             body = join(others, body);
@@ -194,11 +212,10 @@ public final class MessageCodec {
                 ? Payload.EMPTY
                 : Payload.of(payloadFrom == 0 ? body : Arrays.copyOfRange(body, payloadFrom, body.length));
         PublishProperties properties = propertiesOf(stored, topicLength, fault -> {});
-        // A service that waits for an answer or a receipt may name the client that it asks.
-        boolean isOfService =
-                ReplyAddress.of(stored) != null || (properties.receipt() != null && !isFromGateway(stored));
-        String client = isOfService ? null : stored.getUserProperty(MessageProperties.CLIENT_ID);
-        String user = stored.getUserProperty(MessageProperties.USER);
+        // A service may name the client that it addresses. As the publisher, that client would miss the message with No
+        // Local.
+        boolean isOfGateway = isFromGateway(stored);
+        String client = isOfGateway ? stored.getUserProperty(MessageProperties.CLIENT_ID) : null;
         return new Message(
                 topic,
                 payload,
@@ -208,7 +225,7 @@ public final class MessageCodec {
                 revisionOf(stored),
                 properties,
                 serialOf(stored),
-                user != null && isFromGateway(stored) ? user : null);
+                isOfGateway ? stored.getUserProperty(MessageProperties.USER) : null);
     }
 
     /** A service's message with copied properties is another message. */

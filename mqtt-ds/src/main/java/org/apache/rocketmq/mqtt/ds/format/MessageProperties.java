@@ -25,6 +25,7 @@ public final class MessageProperties {
     /** QoS of the PUBLISH packet: 0, 1 or 2. */
     public static final String QOS = "qosLevel";
 
+    /** Set by gateways: the publisher. In the message of a service, the name belongs to that service. */
     public static final String CLIENT_ID = "clientId";
 
     /** Set by gateways: the user as which the publisher has logged in. */
@@ -76,9 +77,12 @@ public final class MessageProperties {
     /** Correlation Data in Base64. */
     public static final String CORRELATION = "mqttCorrelation";
 
+    /** A JSON object with those of the properties above that are empty or have control characters. From format 7 on. */
+    public static final String ESCAPED_PROPERTIES = "mqttEscapedProperties";
+
     /**
      * Length of a JSON object in the body, in bytes. It is at the start or behind the topic, and has those of the
-     * properties above that a RocketMQ property cannot hold.
+     * properties above that are too large. Before format 7, it also has those of {@link #ESCAPED_PROPERTIES}.
      */
     public static final String PROPERTIES_IN_BODY = "mqttPropertiesInBody";
 

@@ -36,6 +36,7 @@ final class Mqtt5PropertyReader {
     private static final JsonObject NOTHING = new JsonObject();
 
     private final MessageExt stored;
+    private final JsonObject escaped;
     private final JsonObject inBody;
     private final Consumer<String> faults;
     private final @Nullable ReplyAddress sender; // waits for an answer
@@ -43,7 +44,11 @@ final class Mqtt5PropertyReader {
     private Mqtt5PropertyReader(MessageExt stored, @Nullable String json, Consumer<String> faults) {
         this.stored = stored;
         this.faults = faults;
-        this.inBody = json == null ? NOTHING : objectIn(json);
+        this.escaped = objectIn(
+                stored.getProperty(MessageProperties.ESCAPED_PROPERTIES),
+                MessageProperties.ESCAPED_PROPERTIES,
+                "a JSON object");
+        this.inBody = objectIn(json, MessageProperties.PROPERTIES_IN_BODY, "a JSON object at the start of the body");
         this.sender = ReplyAddress.of(stored);
     }
 
@@ -72,7 +77,7 @@ final class Mqtt5PropertyReader {
 
     private @Nullable Long ownExpiresAt() {
         String own = text(MessageProperties.OWN_EXPIRES_AT);
-        if (own == null) {
+        if (own == null || !GatewayStamp.isOn(stored)) {
             return null;
         }
         return own.equals("0") ? 0 : number(MessageProperties.OWN_EXPIRES_AT, Long.MAX_VALUE);
@@ -93,7 +98,10 @@ final class Mqtt5PropertyReader {
         return new ReceiptRequest(stored.getTopic() + '.' + key.replace(' ', '_'), reference);
     }
 
-    private JsonObject objectIn(String json) {
+    private JsonObject objectIn(@Nullable String json, String name, String expected) {
+        if (json == null) {
+            return NOTHING;
+        }
         try {
             if (JsonParser.parseString(json) instanceof JsonObject object) {
                 return object;
@@ -101,7 +109,7 @@ final class Mqtt5PropertyReader {
         } catch (JsonParseException e) {
             // reported below
         }
-        fault(MessageProperties.PROPERTIES_IN_BODY, json, "a JSON object at the start of the body");
+        fault(name, json, expected);
         return NOTHING;
     }
 
@@ -110,9 +118,14 @@ final class Mqtt5PropertyReader {
         faults.accept(name + ": " + shown + " (expected: " + expected + ")");
     }
 
+    /** A gateway writes a value to one place. So a property beside it is a service's change to its copy, and wins. */
     private @Nullable String text(String name) {
-        JsonElement element = inBody.get(name);
-        return element != null && element.isJsonPrimitive() ? element.getAsString() : stored.getProperty(name);
+        String plain = stored.getProperty(name);
+        if (plain != null) {
+            return plain;
+        }
+        JsonElement element = escaped.has(name) ? escaped.get(name) : inBody.get(name);
+        return element != null && element.isJsonPrimitive() ? element.getAsString() : null;
     }
 
     private @Nullable String payloadFormat() {
@@ -198,7 +211,7 @@ final class Mqtt5PropertyReader {
 
     private List<UserProperty> userProperties() {
         JsonElement pairs = inBody.get(MessageProperties.USER_PROPERTIES);
-        String json = pairs == null ? stored.getProperty(MessageProperties.USER_PROPERTIES) : null;
+        String json = stored.getProperty(MessageProperties.USER_PROPERTIES);
         if (pairs == null && json == null) {
             return List.of();
         }

@@ -2,10 +2,14 @@
 package org.apache.rocketmq.mqtt.ds.format;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -19,32 +23,50 @@ final class Mqtt5PropertyWriter {
      * UTF-8 bytes of all properties, without the names of light queues and their offsets (up to 20,100 bytes), the digest
      * and what brokers add. RocketMQ allows 32,767 bytes.
      */
-    private static final int MOST_BYTES = 11_500;
+    private static final int BYTES_BESIDE_QUEUES = 11_500;
+
+    /** The same for a message without light queues. The rest is also for what consumers add when they try it again. */
+    private static final int BYTES_WITHOUT_QUEUES = 30_000;
+
+    /** They are small, and are added when the others are written. */
+    private static final Set<String> NOT_COUNTED =
+            Set.of(MessageProperties.DIGEST, MessageProperties.PROPERTIES_IN_BODY);
+
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
     private static final byte[] NOTHING = {};
 
     private final Map<String, String> properties;
-    private final JsonObject others = new JsonObject();
-    private int room;
+    private final boolean isForServices;
+    private final JsonObject escaped = new JsonObject();
+    private final JsonObject inBody = new JsonObject();
+    private int used;
+    private int limit;
 
-    private Mqtt5PropertyWriter(Map<String, String> properties) {
+    private Mqtt5PropertyWriter(Map<String, String> properties, boolean isForServices) {
         this.properties = properties;
-        this.room = MOST_BYTES;
-        properties.forEach((name, value) -> room -= size(name, value));
-        String topic = properties.get(MessageProperties.TOPIC);
-        room -= topic == null ? 0 : size(MessageConst.PROPERTY_KEYS, topic); // the key in compaction topics
+        this.isForServices = isForServices;
+        this.used = size(properties);
+        this.limit = isForServices ? BYTES_WITHOUT_QUEUES : BYTES_BESIDE_QUEUES;
     }
 
-    /** @param to has all other properties already, but not the names of light queues
-     *  @return a JSON object for the body with the properties that do not fit; empty if there are none
+    /**
+     * @param to has all other properties already, but not the names of light queues
+     * @param isForServices see {@link MessageCodec#encodeForServices}
+     * @return a JSON object for the body with the properties that do not fit; empty if there are none
      */
-    static byte[] write(PublishProperties from, Map<String, String> to) {
+    static byte[] write(PublishProperties from, Map<String, String> to, boolean isForServices) {
         if (from.equals(PublishProperties.NONE)) {
             return NOTHING;
         }
-        Mqtt5PropertyWriter writer = new Mqtt5PropertyWriter(to);
+        Mqtt5PropertyWriter writer = new Mqtt5PropertyWriter(to, isForServices);
         writer.write(from);
-        return writer.others.size() == 0 ? NOTHING : writer.others.toString().getBytes(StandardCharsets.UTF_8);
+        return writer.inBody.isEmpty() ? NOTHING : textOf(writer.inBody).getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Whether the properties of an encoded message leave room for a full list of light queues. */
+    static boolean leavesRoomForQueues(Map<String, String> properties) {
+        return size(properties) <= BYTES_BESIDE_QUEUES;
     }
 
     private void write(PublishProperties from) {
@@ -71,15 +93,19 @@ final class Mqtt5PropertyWriter {
         if (!from.userProperties().isEmpty()) {
             JsonArray pairs = new JsonArray();
             from.userProperties().forEach(each -> pairs.add(pair(each)));
-            if (!fits(MessageProperties.USER_PROPERTIES, pairs.toString())) {
-                others.add(MessageProperties.USER_PROPERTIES, pairs);
+            if (!fits(MessageProperties.USER_PROPERTIES, textOf(pairs))) {
+                inBody.add(MessageProperties.USER_PROPERTIES, pairs);
             }
+        }
+        if (!escaped.isEmpty() && !fits(MessageProperties.ESCAPED_PROPERTIES, textOf(escaped))) {
+            inBody.asMap().putAll(escaped.asMap());
         }
         addCopies(from, correlation == null ? null : keyOf(correlation.bytes()));
     }
 
-    /** For searches and filters of services. They are left out if there is no room. */
+    /** For searches and filters of services. They are left out if there is no room, and never displace light queues. */
     private void addCopies(PublishProperties from, @Nullable String key) {
+        limit = Math.min(limit, used <= BYTES_BESIDE_QUEUES ? BYTES_BESIDE_QUEUES : used + BYTES_BESIDE_QUEUES);
         boolean unused = key != null && fits(MessageConst.PROPERTY_KEYS, key);
         for (UserProperty each : from.userProperties()) {
             if (PlainNames.isFree(each.name()) && !properties.containsKey(each.name())) {
@@ -97,22 +123,43 @@ final class Mqtt5PropertyWriter {
 
     private void put(String name, String value) {
         if (!fits(name, value)) {
-            others.addProperty(name, value);
+            (isForServices && needsEscape(value) ? escaped : inBody).addProperty(name, value);
         }
     }
 
-    /** Adds a property if RocketMQ can hold it. Control characters separate properties, and empty ones disappear. */
+    /** RocketMQ drops empty values, and separates properties by control characters. Its proxy refuses all of these. */
+    private static boolean needsEscape(String value) {
+        return value.isEmpty() || value.chars().anyMatch(Character::isISOControl);
+    }
+
+    /** Gson escapes only the control characters below the space. */
+    private static String textOf(JsonElement json) {
+        return CONTROL.matcher(json.toString())
+                .replaceAll(found ->
+                        "\\\\u" + HexFormat.of().toHexDigits(found.group().charAt(0)));
+    }
+
+    /** Adds a property if RocketMQ can hold it. */
     private boolean fits(String name, String value) {
-        if (value.isEmpty() || value.length() > room || value.chars().anyMatch(Character::isISOControl)) {
+        if (used + value.length() > limit || needsEscape(value)) {
             return false;
         }
         int size = size(name, value);
-        if (size > room) {
+        if (used + size > limit) {
             return false;
         }
-        room -= size;
+        used += size;
         properties.put(name, value);
         return true;
+    }
+
+    private static int size(Map<String, String> properties) {
+        String topic = properties.get(MessageProperties.TOPIC);
+        int size = topic == null ? 0 : size(MessageConst.PROPERTY_KEYS, topic); // the key in compaction topics
+        for (Map.Entry<String, String> each : properties.entrySet()) {
+            size += NOT_COUNTED.contains(each.getKey()) ? 0 : size(each.getKey(), each.getValue());
+        }
+        return size;
     }
 
     private static int size(String name, String value) {

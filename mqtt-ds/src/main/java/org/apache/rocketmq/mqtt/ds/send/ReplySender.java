@@ -51,7 +51,7 @@ final class ReplySender {
             return CompletableFuture.completedStage(null);
         }
         MessageCodec.Encoded encoded =
-                MessageCodec.encode(answer, cluster.calls().newKey());
+                MessageCodec.encodeForServices(answer, cluster.calls().newKey());
         if (encoded.body().size() > SendSettings.LARGEST_MESSAGE) {
             drop(answer, "it has " + encoded.body().size() + " bytes with its properties");
             return CompletableFuture.completedStage(null);

@@ -146,6 +146,30 @@ final class CopiedPropertiesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"clientId", "mqttUsername", "mqttGateway", "mqttKey", "mqttRevision", "mqttOwnExpireAt"})
+    void aServicesOwnPropertyChangesNothing(String name) throws Exception {
+        MessageCodec.Encoded plain = new MessageCodec.Encoded(Map.of("UNIQ_KEY", "A"), Payload.ofUtf8("stop"));
+        MessageExt stored = stored(plain);
+        stored.putUserProperty(name, "7");
+
+        assertThat(isFromGateway(stored)).isFalse();
+        assertThat(MessageCodec.isCopy(stored)).isFalse();
+        assertThat(asRead(stored)).usingRecursiveComparison().isEqualTo(asRead(stored(plain)));
+    }
+
+    @Test
+    void theContentTypeOfTheServiceReplacesAnEscapedOne() {
+        MessageExt copy = stored(MessageCodec.encodeForServices(
+                STATE.with(new PublishProperties(false, 0, "", null, Payload.EMPTY, List.of())), "key"));
+        MessageAccessor.putProperty(copy, "UNIQ_KEY", "of-the-service");
+        copy.putUserProperty("mqttContentType", "text/plain");
+
+        assertThat(asRead(copy).properties())
+                .usingRecursiveComparison()
+                .isEqualTo(new PublishProperties(false, 0, "text/plain", null, Payload.EMPTY, List.of()));
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"demo", "archive"})
     void aReferenceGivesItsReaderTheMessageThatItsWriterSaw(String topic) {
         MessageExt written = copy(STATE, topic, Map.of());

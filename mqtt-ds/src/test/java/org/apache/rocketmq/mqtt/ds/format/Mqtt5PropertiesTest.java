@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** MQTT 5.0 properties of messages that devices publish. */
@@ -112,6 +113,49 @@ final class Mqtt5PropertiesTest {
         assertSame(roundTrip(message("a", "", odd)), odd);
         assertThat(roundTrip(message("a", "hello", odd)).payload().utf8()).isEqualTo("hello");
         assertThat(roundTrip(message("a", "", odd)).payload().isEmpty()).isTrue();
+
+        MessageCodec.Encoded forServices = MessageCodec.encodeForServices(message("a", "hello", odd), "key");
+        assertThat(forServices.body().utf8()).isEqualTo("hello");
+        assertThat(forServices.hasRoomForQueues()).isTrue();
+        assertThat(forServices.properties().values()).allMatch(value -> value.matches("\\P{Cc}+"));
+    }
+
+    @Test
+    void escapedValuesAreInOneJsonObject() {
+        PublishProperties sent = new PublishProperties(
+                false, 0, "a\nb\u0085", null, Payload.EMPTY, List.of(new UserProperty("unit", "\u007F")));
+
+        assertThat(MessageCodec.encodeForServices(message("a", "x", sent), "key")
+                        .properties())
+                .containsEntry(
+                        "mqttEscapedProperties", "{\"mqttContentType\":\"a\\nb\\u0085\",\"mqttCorrelation\":\"\"}")
+                .containsEntry("mqttUserProperties", "[[\"unit\",\"\\u007f\"]]")
+                .doesNotContainKeys("mqttContentType", "mqttCorrelation", "unit");
+    }
+
+    /** Gateways of 2.2.0 know only this place. */
+    @Test
+    void theFormForFormat6HasAnEmptyValueInTheBody() {
+        MessageCodec.Encoded encoded = encode("a", new PublishProperties(false, 0, "", null, null, List.of()));
+
+        assertThat(encoded.body().utf8()).isEqualTo("{\"mqttContentType\":\"\"}x");
+        assertThat(encoded.properties())
+                .containsEntry("mqttPropertiesInBody", "22")
+                .doesNotContainKey("mqttEscapedProperties");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6000, true, true", "12000, true, false", "29000, true, false", "33000, false, true"})
+    void onlyPropertiesThatRocketMqCannotHoldComeBeforeThePayload(int size, boolean isPayload, boolean hasRoom) {
+        PublishProperties sent =
+                withUserProperties(new UserProperty("log", "x".repeat(size)), new UserProperty("unit", "K"));
+
+        MessageCodec.Encoded encoded = MessageCodec.encodeForServices(message("a", "hello", sent), "key");
+
+        assertThat(encoded.body().utf8().equals("hello")).isEqualTo(isPayload);
+        assertThat(encoded.hasRoomForQueues()).isEqualTo(hasRoom);
+        assertThat(encoded.properties()).containsEntry("unit", "K");
+        assertSame(roundTrip(message("a", "hello", sent)), sent);
     }
 
     @Test
@@ -255,8 +299,23 @@ final class Mqtt5PropertiesTest {
         return MessageCodec.encode(message(topic, "x", properties), MessageClientIDSetter.createUniqID());
     }
 
+    /** Both forms must give the same message, and stay within RocketMQ's limit. */
     private static Message roundTrip(Message message) {
-        MessageCodec.Encoded encoded = MessageCodec.encode(message, MessageClientIDSetter.createUniqID());
+        MessageCodec.Encoded forGateways = MessageCodec.encode(message, MessageClientIDSetter.createUniqID());
+        MessageCodec.Encoded forServices =
+                MessageCodec.encodeForServices(message, MessageClientIDSetter.createUniqID());
+        assertThat(forGateways.hasRoomForQueues()).isTrue();
+        assertThat(sizeOf(forServices.properties()) + (forServices.hasRoomForQueues() ? RESERVED : 2_000))
+                .isLessThan(ROCKETMQ_LIMIT);
+        Message read = decoded(forServices);
+        Message other = decoded(forGateways);
+        assertSame(read, other.properties());
+        assertThat(read.topic()).isEqualTo(other.topic());
+        assertThat(read.payload().utf8()).isEqualTo(other.payload().utf8());
+        return read;
+    }
+
+    private static Message decoded(MessageCodec.Encoded encoded) {
         MessageExt stored = new MessageExt();
         stored.setTopic("parent");
         stored.setBody(encoded.body().bytes());
