@@ -38,8 +38,8 @@ public final class Thermostat {
     }
 
     private static void receive(MessageExt message, DefaultMQProducer producer) throws Exception {
-        String topic = message.getProperty("originMqttTopic");
-        String degrees = new String(message.getBody(), StandardCharsets.UTF_8);
+        String topic = message.getProperties().getOrDefault("originMqttTopic", "");
+        String degrees = payload(message);
         if (topic.endsWith("/temperature") && degrees.matches("-?\\d+(\\.\\d+)?")) {
             String command = Double.parseDouble(degrees) < 20 ? "on" : "off";
             Message answer = new Message("home", command.getBytes(StandardCharsets.UTF_8));
@@ -47,5 +47,12 @@ public final class Thermostat {
             producer.send(answer);
             System.out.println(topic + " " + degrees + " -> " + command);
         }
+    }
+
+    /** A topic or properties that are too large for RocketMQ come before the payload. */
+    private static String payload(MessageExt message) {
+        int start = Integer.parseInt(message.getProperties().getOrDefault("mqttTopicInBody", "0"))
+                + Integer.parseInt(message.getProperties().getOrDefault("mqttPropertiesInBody", "0"));
+        return new String(message.getBody(), start, message.getBody().length - start, StandardCharsets.UTF_8);
     }
 }

@@ -17,6 +17,12 @@ final class DeviceProperty {
     /** "true" if the payload was empty. The body must then be ignored, since RocketMQ does not allow an empty one. */
     static final String EMPTY = "IS_EMPTY_MSG";
 
+    /** Replaces {@link #TOPIC} if that is too long: so many bytes at the start of the body are the MQTT topic. */
+    static final String TOPIC_IN_BODY = "mqttTopicInBody";
+
+    /** So many further bytes before the payload have the properties of MQTT 5.0 that are too large for RocketMQ. */
+    static final String PROPERTIES_IN_BODY = "mqttPropertiesInBody";
+
     /** Set if the device waits for an answer (MQTT 5.0): the MQTT topic to send it to. */
     static final String RESPONSE_TOPIC = "mqttResponseTopic";
 

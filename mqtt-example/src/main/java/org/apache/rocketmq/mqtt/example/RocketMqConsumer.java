@@ -152,11 +152,11 @@ public final class RocketMqConsumer implements Program {
     }
 
     static String line(MessageExt message) {
-        boolean empty = Boolean.parseBoolean(message.getProperty(DeviceProperty.EMPTY));
-        return "received topic=" + message.getProperty(DeviceProperty.TOPIC)
+        DeviceMessage published = DeviceMessage.of(message);
+        return "received topic=" + published.topic()
                 + " qos=" + message.getProperty(DeviceProperty.QOS)
                 + " client=" + message.getProperty(DeviceProperty.CLIENT_ID)
                 + " retain=" + message.getProperty(DeviceProperty.RETAIN)
-                + " payload=" + (empty ? "" : new String(message.getBody(), StandardCharsets.UTF_8));
+                + " payload=" + published.payload();
     }
 }

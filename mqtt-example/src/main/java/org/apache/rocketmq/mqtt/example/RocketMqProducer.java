@@ -57,7 +57,7 @@ public final class RocketMqProducer implements Program {
                 if (isRequest) {
                     Message answer = producer.request(message, timeout * 1000L);
                     System.out.println("answered client=" + answer.getProperty(DeviceProperty.CLIENT_ID) + " payload="
-                            + new String(answer.getBody(), StandardCharsets.UTF_8));
+                            + DeviceMessage.of(answer).payload());
                 } else if (!send(producer, message)) {
                     return FAILED;
                 }

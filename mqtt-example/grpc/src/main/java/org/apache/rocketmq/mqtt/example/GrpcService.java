@@ -87,7 +87,7 @@ public record GrpcService(Producer producer, String topic) {
     }
 
     private void answer(MessageView order) throws ClientException {
-        String item = StandardCharsets.UTF_8.decode(order.getBody()).toString();
+        String item = payload(order);
         String firstLevel = topic.substring(topic.indexOf('%') + 1); // devices do not see the namespace
         String device = firstLevel + "/answers/" + order.getProperties().get("clientId");
 
@@ -117,6 +117,14 @@ public record GrpcService(Producer producer, String topic) {
                     .setMessageGroup(order.getMessageId().toString())
                     .build());
         }
+    }
+
+    /** A topic or properties that are too large for RocketMQ come before the payload. */
+    private static String payload(MessageView order) {
+        Map<String, String> properties = order.getProperties();
+        int start = Integer.parseInt(properties.getOrDefault("mqttTopicInBody", "0"))
+                + Integer.parseInt(properties.getOrDefault("mqttPropertiesInBody", "0"));
+        return StandardCharsets.UTF_8.decode(order.getBody().position(start)).toString();
     }
 
     /** A message with the properties of the order. They include the Correlation Data of MQTT 5.0. */

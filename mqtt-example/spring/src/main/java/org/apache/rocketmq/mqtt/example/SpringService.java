@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.example;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.spring.annotation.RocketMQMessageListener;
 import org.apache.rocketmq.spring.annotation.RocketMQTransactionListener;
@@ -38,7 +39,7 @@ public class SpringService {
         @Override
         public void onMessage(MessageExt order) {
             String topic = order.getTopic();
-            String item = new String(order.getBody(), StandardCharsets.UTF_8);
+            String item = payload(order);
             String device = topic + "/answers/" + order.getProperty("clientId");
 
             // A record for other services. The subscribers of the order do not get it.
@@ -50,6 +51,14 @@ public class SpringService {
             for (String step : List.of("packed", "shipped", "delivered")) {
                 rocketMq.syncSendOrderly(topic, answer(order, device, step + " " + item), device);
             }
+        }
+
+        /** A topic or properties that are too large for RocketMQ come before the payload. */
+        private static String payload(MessageExt order) {
+            Map<String, String> properties = order.getProperties();
+            int start = Integer.parseInt(properties.getOrDefault("mqttTopicInBody", "0"))
+                    + Integer.parseInt(properties.getOrDefault("mqttPropertiesInBody", "0"));
+            return new String(order.getBody(), start, order.getBody().length - start, StandardCharsets.UTF_8);
         }
 
         private static Message<String> answer(MessageExt order, String mqttTopic, String text) {
