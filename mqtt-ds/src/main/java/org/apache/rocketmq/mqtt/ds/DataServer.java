@@ -18,8 +18,10 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
+import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.BrokerProbe;
 import org.apache.rocketmq.mqtt.common.internal.port.LeaseNotices;
@@ -65,6 +67,7 @@ import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.broker.TrialSends;
+import org.apache.rocketmq.mqtt.ds.broker.topology.FirstTopicsKey;
 import org.apache.rocketmq.mqtt.ds.bucket.Boundaries;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.QueuePlacement;
@@ -141,6 +144,7 @@ public final class DataServer implements AutoCloseable {
     private final MissedMessageSweep sweep;
     private volatile String startProblem = ""; // why the current step of the start is not done
     private @Nullable RepeatingTask refreshing;
+    private @Nullable RepeatingTask readingFirstTopics;
     private @Nullable ReceiptDesk receipts;
     private @Nullable TopicFollower routeRequests;
 
@@ -370,6 +374,7 @@ public final class DataServer implements AutoCloseable {
                     .thenCompose(known -> cluster.start(refreshMillis));
             host.await(started.acceptEither(cluster.whenReached(), either -> {}), patience);
             host.await(started, Cluster.REGISTRATION_WAIT.plus(START_TIMEOUT));
+            followFirstTopics(refreshMillis);
             host.await(
                     Stages.all(settings.ownTopics().stream()
                             .map(this::findOrCreate)
@@ -410,6 +415,21 @@ public final class DataServer implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new GatewayException(Category.FATAL, "interrupted while connecting to " + settings.nameServers(), e);
         }
+    }
+
+    /** Without the list, the first messages of a listed topic would go to the default topic. */
+    private void followFirstTopics(long refreshMillis)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        startProblem = "no name server tells its key " + FirstTopicsKey.KEY;
+        host.await(
+                new Retry(new Backoff(TOPIC_RETRY_MILLIS, TOPIC_RETRY_MILLIS), scheduler::after)
+                        .until(host.nanos() + START_TIMEOUT.toNanos(), host::nanos)
+                        .run(failures -> topics.readFirstTopics()),
+                START_TIMEOUT);
+        startProblem = "";
+        readingFirstTopics = scheduler.every(refreshMillis, () -> {
+            var _ = topics.readFirstTopics(); // the cluster reports name servers that do not answer
+        });
     }
 
     /** That tenant's clients and services would share topics with the default tenant. */
@@ -668,6 +688,9 @@ public final class DataServer implements AutoCloseable {
 
     @Override
     public void close() {
+        if (readingFirstTopics != null) {
+            readingFirstTopics.stop();
+        }
         if (refreshing != null) {
             refreshing.stop();
         }

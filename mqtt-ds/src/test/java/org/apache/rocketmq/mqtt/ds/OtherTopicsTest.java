@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -39,11 +40,17 @@ import org.apache.rocketmq.mqtt.ds.broker.OpenTopics;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls;
 import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
 import org.apache.rocketmq.mqtt.ds.replay.LogReplays;
 import org.apache.rocketmq.mqtt.ds.replay.ReplaySettings;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.header.namesrv.PutKVConfigRequestHeader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -191,6 +198,77 @@ final class OtherTopicsTest {
         Message message = new Message(
                 new TopicName(name + "/1"), Payload.ofUtf8(payload), Qos.AT_LEAST_ONCE, false, new ClientId("device"));
         done(server.store().appendOnce(message, name + payload, false, () -> true));
+    }
+
+    @Test
+    void aTopicIsOpenWhileTheNameServersKeyListsIt() throws Exception {
+        String later = name + "later";
+        done(other.openTopics().start(access));
+        done(other.start(60_000));
+        send(name, "old");
+        send(later, "old");
+        setFirstTopics(name);
+        try (DataServer server = start();
+                Subscriber subscriber = Subscriber.to(later + "/#", routes, server)) {
+            assertThat(storesIn(name, server)).isTrue();
+            assertThat(storesIn(later, server)).isFalse();
+
+            setFirstTopics(later);
+            send(later, "command");
+
+            await().atMost(30, TimeUnit.SECONDS)
+                    .until(() -> subscriber.payloads().contains("command"));
+            await().atMost(30, TimeUnit.SECONDS).until(() -> storesIn(later, server));
+            await().atMost(30, TimeUnit.SECONDS)
+                    .until(() -> server.search().keyThatOpens(name).isPresent() && !storesIn(name, server));
+        }
+    }
+
+    @Test
+    void theNameServersKeyClosesNoOtherTopic() throws Exception {
+        done(metadata.saveIf(Map.of(), Map.of("broker/a/mark", 1L)));
+        setFirstTopics(name + "listed");
+        done(other.firstTopics().read());
+
+        done(other.openTopics().start(new TopicAccess(TopicAccess.Others.CLOSED_IF_NEW, Set.of(), Set.of())));
+
+        assertThat(other.openTopics().isNamed(name + "listed")).isTrue();
+        assertThat(done(other.openTopics().allows(name))).isTrue();
+    }
+
+    private void setFirstTopics(String topics) throws Exception {
+        PutKVConfigRequestHeader header = new PutKVConfigRequestHeader();
+        header.setNamespace("LMQ");
+        header.setKey("ALL_FIRST_TOPICS");
+        header.setValue(topics);
+        try (AsyncRemotingClient client = new AsyncRemotingClient(
+                Host.system(), Network.system(), List.of(nameServer), TestSettings.OPEN.credentials(), address -> {})) {
+            assertThat(done(client.callNameServer(RequestCode.PUT_KV_CONFIG, header, 20_000))
+                            .getCode())
+                    .isEqualTo(ResponseCode.SUCCESS);
+        }
+    }
+
+    /** Whether the next message of a device is in the RocketMQ topic of its first level. */
+    private boolean storesIn(String topic, DataServer server) throws Exception {
+        String key = UUID.randomUUID().toString();
+        Message reading = new Message(
+                new TopicName(topic + "/1"),
+                Payload.ofUtf8("reading"),
+                Qos.AT_LEAST_ONCE,
+                false,
+                new ClientId("device"));
+        done(server.store().appendOnce(reading, key, true, () -> true));
+        String fallback = new TestSettings(nameServer).build().defaultParentTopic();
+        await().atMost(30, TimeUnit.SECONDS).until(() -> has(topic, key) || has(fallback, key));
+        return has(topic, key);
+    }
+
+    private boolean has(String topic, String key) throws Exception {
+        return !done(other.calls()
+                        .keys()
+                        .findAll(other.brokers().iterator().next(), topic, MessageCodec.uniqueKeyOf(key)))
+                .isEmpty();
     }
 
     @Test

@@ -33,6 +33,7 @@ import org.apache.rocketmq.mqtt.ds.broker.queue.LightQueueCensus;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestCounters;
 import org.apache.rocketmq.mqtt.ds.broker.topology.ClusterChoice;
+import org.apache.rocketmq.mqtt.ds.broker.topology.FirstTopicsKey;
 import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
@@ -72,6 +73,7 @@ public final class Cluster implements AutoCloseable {
     private final ClusterChoice choice;
     private final TopicRoutes routes;
     private final CreatedTopics createdTopics;
+    private final FirstTopicsKey firstTopics;
     private final OpenTopics openTopics;
     private final StrayMessages strays;
     private final EffectiveNameBudget nameBudget;
@@ -128,7 +130,8 @@ public final class Cluster implements AutoCloseable {
         choice = new ClusterChoice(access.cluster());
         routes = new TopicRoutes(nameServer, brokers, choice, calls);
         createdTopics = new CreatedTopics(bookmarks);
-        openTopics = new OpenTopics(bookmarks, routes);
+        firstTopics = new FirstTopicsKey(nameServer, nameServers);
+        openTopics = new OpenTopics(bookmarks, routes, firstTopics);
         strays = new StrayMessages(openTopics, routes, bookmarks, host::nanos, meters);
         commitLogs = new CommitLogTracker(calls, nameServer, brokers, scheduler, store, () -> listener);
         nameBudget = new EffectiveNameBudget(maxRocksDbLightQueues, bookmarks, hooks.allCountNames(), host::nanos);
@@ -496,6 +499,10 @@ public final class Cluster implements AutoCloseable {
 
     public CreatedTopics createdTopics() {
         return createdTopics;
+    }
+
+    public FirstTopicsKey firstTopics() {
+        return firstTopics;
     }
 
     public OpenTopics openTopics() {

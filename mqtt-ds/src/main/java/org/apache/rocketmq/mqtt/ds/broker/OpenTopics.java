@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogBookmarks;
+import org.apache.rocketmq.mqtt.ds.broker.topology.FirstTopicsKey;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
@@ -39,6 +40,7 @@ public final class OpenTopics {
 
     private final Bookmarks bookmarks;
     private final TopicRoutes routes;
+    private final FirstTopicsKey key;
     private final Set<String> foreign = ConcurrentHashMap.newKeySet(); // existed without a record
     private final AtomicLong loads = new AtomicLong();
     private final AtomicReference<Loaded> latest = new AtomicReference<>(new Loaded(0, new TopicRecords(Map.of())));
@@ -48,9 +50,10 @@ public final class OpenTopics {
     /** @param number of the load, in the order in which they began */
     private record Loaded(long number, TopicRecords records) {}
 
-    OpenTopics(Bookmarks bookmarks, TopicRoutes routes) {
+    OpenTopics(Bookmarks bookmarks, TopicRoutes routes, FirstTopicsKey key) {
         this.bookmarks = bookmarks;
         this.routes = routes;
+        this.key = key;
     }
 
     /** Must complete before the cluster starts, which leaves the traces of a run in the metadata. */
@@ -96,7 +99,7 @@ public final class OpenTopics {
     }
 
     private boolean isListed(String topic) {
-        return access.lists(topic);
+        return access.lists(topic) || key.lists(topic);
     }
 
     /** Whether an operator has closed the topic, or it is known to exist and not to be open. */
@@ -110,13 +113,14 @@ public final class OpenTopics {
 
     /** Whether devices may have stored messages in a topic that is closed now. */
     public boolean wasOpen(String topic) {
-        return isClosedByOperator(topic) && (needsNoRecord(topic) || records().isOwn(topic));
+        return isClosed(topic) && (needsNoRecord(topic) || records().isOwn(topic) || key.hasListed(topic));
     }
 
     /** Whether an operator has opened the topic, or has listed its full name. No limit keeps gateways from creating it. */
     public boolean isNamed(String topic) {
         return access.open().contains(topic)
                 || access.implied().contains(topic)
+                || key.lists(topic)
                 || records().opened().contains(topic);
     }
 

@@ -191,7 +191,10 @@ public final class ClusterCheck {
     private List<Row> topicRows() {
         String cluster = nameServers.servers().get(0).cluster();
         try {
-            return TopicAdvice.rows(settings, Answers.to(() -> inspection.topics(cluster, settings.dispatchTopic())));
+            return TopicAdvice.rows(
+                    settings,
+                    Answers.to(() -> inspection.topics(cluster, settings.dispatchTopic())),
+                    Answers.to(inspection::firstTopics));
         } catch (GatewayException e) {
             return List.of(
                     Row.advice(

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.ds.StoreSettings;
+import org.apache.rocketmq.mqtt.ds.broker.topology.FirstTopicsKey;
 import org.apache.rocketmq.mqtt.ds.capability.AccessRights;
 import org.apache.rocketmq.mqtt.ds.check.Report.Row;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
@@ -19,7 +20,8 @@ final class TopicAdvice {
 
     private TopicAdvice() {}
 
-    static List<Row> rows(StoreSettings settings, Set<String> existing) {
+    /** @param inKey the names in the {@link FirstTopicsKey} */
+    static List<Row> rows(StoreSettings settings, Set<String> existing, Set<String> inKey) {
         List<Row> rows = new ArrayList<>();
         List<String> missing = settings.ownTopics().stream()
                 .filter(topic -> !existing.contains(topic))
@@ -32,21 +34,35 @@ final class TopicAdvice {
         }
         TopicAccess access = settings.namedTopics();
         rows.add(others(access));
+        List<String> opened = inKey.stream()
+                .filter(topic -> ParentTopics.isUsable(topic)
+                        && !access.lists(topic)
+                        && !access.closed().contains(topic))
+                .sorted()
+                .toList();
+        if (!opened.isEmpty()) {
+            rows.add(Row.passed("open, since " + FirstTopicsKey.KEY + " lists them", namesOf(opened)));
+        }
         List<String> unlisted = existing.stream()
                 .filter(topic -> ParentTopics.isUsable(topic)
                         && !access.lists(topic)
+                        && !opened.contains(topic)
                         && !topic.startsWith(AccessRights.CHECK_TOPICS))
                 .sorted()
                 .toList();
         if (!unlisted.isEmpty()) {
-            String names = unlisted.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
-                    + (unlisted.size() > MOST_NAMED ? " and " + (unlisted.size() - MOST_NAMED) + " more" : "");
+            String names = namesOf(unlisted);
             rows.add(
                     access.others() == TopicAccess.Others.OPEN
                             ? Row.warning("open, although not listed", names)
                             : Row.passed("closed, unless a gateway created them", names));
         }
         return rows;
+    }
+
+    private static String namesOf(List<String> topics) {
+        return topics.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
+                + (topics.size() > MOST_NAMED ? " and " + (topics.size() - MOST_NAMED) + " more" : "");
     }
 
     static Row others(TopicAccess access) {

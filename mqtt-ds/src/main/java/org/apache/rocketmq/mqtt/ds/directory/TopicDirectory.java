@@ -118,9 +118,16 @@ public final class TopicDirectory {
         return cluster.openTopics().load().thenRun(this::applyDecisions);
     }
 
+    /** Learns what the name servers' key lists now. Fails with RETRY if none answers. */
+    public CompletionStage<Void> readFirstTopics() {
+        return cluster.firstTopics()
+                .read()
+                .thenRun(() -> cluster.firstTopics().topics().forEach(missing::remove));
+    }
+
     private void applyDecisions() {
         TopicRecords records = cluster.openTopics().records();
-        records.closed().forEach(topics::remove);
+        topics.keySet().removeIf(cluster.openTopics()::isClosed);
         records.opened().forEach(missing::remove);
         records.opened().forEach(postponed::remove);
     }

@@ -22,6 +22,7 @@ import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.body.ClusterInfo;
 import org.apache.rocketmq.remoting.protocol.body.TopicList;
 import org.apache.rocketmq.remoting.protocol.header.GetTopicsByClusterRequestHeader;
+import org.apache.rocketmq.remoting.protocol.header.namesrv.GetKVConfigRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.namesrv.GetRouteInfoRequestHeader;
 import org.apache.rocketmq.remoting.protocol.route.TopicRouteData;
 
@@ -76,6 +77,26 @@ public record NameServerCalls(AsyncRemotingClient client) {
             ownTopics.add(name + "_" + MixAll.REPLY_TOPIC_POSTFIX);
         });
         return new Members(clusters, servers, ownTopics);
+    }
+
+    /** A value of {@code mqadmin updateKvConfig} at one name server; empty if that one lacks the key. */
+    CompletionStage<Optional<String>> value(String nameServer, String namespace, String key) {
+        GetKVConfigRequestHeader header = new GetKVConfigRequestHeader();
+        header.setNamespace(namespace);
+        header.setKey(key);
+        return client.call(nameServer, RequestCode.GET_KV_CONFIG, header)
+                .thenApply(response -> switch (response.getCode()) {
+                    case ResponseCode.SUCCESS ->
+                        Optional.of(
+                                response.getExtFields() == null
+                                        ? ""
+                                        : response.getExtFields().getOrDefault("value", ""));
+                    case ResponseCode.QUERY_NOT_FOUND, ResponseCode.REQUEST_CODE_NOT_SUPPORTED -> Optional.empty();
+                    default ->
+                        throw new GatewayException(
+                                Category.RETRY,
+                                "key " + key + ": code " + response.getCode() + ", " + response.getRemark());
+                });
     }
 
     /** The brokers and queues of a topic; empty if the topic does not exist. */

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.Connector;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
+import org.apache.rocketmq.mqtt.ds.broker.topology.FirstTopicsKey;
 import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
@@ -21,9 +22,11 @@ import org.apache.rocketmq.remoting.protocol.RequestCode;
 public final class ClusterInspection implements AutoCloseable {
 
     private final AsyncRemotingClient client;
+    private final FirstTopicsKey firstTopics;
 
     public ClusterInspection(Host host, Network network, List<String> nameServers, ClusterAccess access) {
         client = new AsyncRemotingClient(host, network, nameServers, access.credentials(), address -> {});
+        firstTopics = new FirstTopicsKey(new NameServerCalls(client), nameServers);
     }
 
     /** Throws a FATAL exception if a file for TLS cannot be used. Opens no connection. */
@@ -64,6 +67,11 @@ public final class ClusterInspection implements AutoCloseable {
                         .thenApply(all -> all.stream()
                                 .filter(topic -> !members.ownTopics().contains(topic))
                                 .collect(Collectors.toSet())));
+    }
+
+    /** See {@link FirstTopicsKey}. */
+    public CompletionStage<Set<String>> firstTopics() {
+        return firstTopics.read().thenApply(read -> firstTopics.topics());
     }
 
     public TrialCalls trials() {
