@@ -96,7 +96,7 @@ final class MemberTls {
         }
         if (stage != Stage.PLAIN && derived == null) {
             throw new ConfigurationException("clusterSecret: not set (expected: the secret of the gateways, from which"
-                    + " the TLS of this member derives; or metaTls=true)");
+                    + " the TLS of this member derives; or metaTls=true). " + ClusterSecret.LINE_TO_ADD);
         }
         save(stage);
         return current();

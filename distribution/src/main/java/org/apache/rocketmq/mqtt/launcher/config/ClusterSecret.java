@@ -15,6 +15,11 @@ import org.apache.rocketmq.mqtt.meta.member.SecretCertificate;
  */
 public record ClusterSecret(String own, String other) {
 
+    /** Ends the message of a start without a secret. It shows none, because logs have it too. */
+    public static final String LINE_TO_ADD =
+            "Add the line clusterSecret=SECRET to conf/service.conf, the same on all hosts."
+                    + " For SECRET, take the output of: openssl rand -hex 32";
+
     /** Empty without {@code clusterSecret}. */
     static Optional<ClusterSecret> of(Validation checked) {
         return checked.find(ClusterKeys.SECRET)

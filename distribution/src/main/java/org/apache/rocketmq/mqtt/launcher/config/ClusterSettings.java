@@ -54,7 +54,7 @@ final class ClusterSettings {
         String expected = "at least " + least + " characters, the same for all gateways, because "
                 + membersKey(checked).name() + " is set";
         if (secret.isEmpty()) {
-            checked.missing(ClusterKeys.SECRET, expected);
+            checked.fault(ClusterKeys.SECRET, "not set (expected: " + expected + "). " + ClusterSecret.LINE_TO_ADD);
         } else if (secret.length() < least) {
             checked.fault(ClusterKeys.SECRET, "(secret)", expected);
         }

@@ -37,9 +37,10 @@ final class ClusterSettingsTest {
     @Test
     void clusterNeedsASecret() {
         assertThat(faults(Map.of("MQTT_CLUSTER_SECRET", "")))
-                .containsExactly(
-                        NO_FILES.resolve("service.conf")
-                                + ": clusterSecret: not set (expected: at least 16 characters, the same for all gateways, because metaAddr is set)");
+                .containsExactly(NO_FILES.resolve("service.conf")
+                        + ": clusterSecret: not set (expected: at least 16 characters, the same for all gateways, because metaAddr is set)."
+                        + " Add the line clusterSecret=SECRET to conf/service.conf, the same on all hosts."
+                        + " For SECRET, take the output of: openssl rand -hex 32");
     }
 
     @Test
