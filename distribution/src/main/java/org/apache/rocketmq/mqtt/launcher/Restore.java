@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -27,6 +28,7 @@ import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.tls.RevocationLists;
 import org.apache.rocketmq.mqtt.launcher.config.HomeFiles;
 import org.apache.rocketmq.mqtt.launcher.process.DataFolder;
 import org.apache.rocketmq.mqtt.launcher.process.Folders;
@@ -242,6 +244,10 @@ final class Restore {
         if (hasContent(target, entry)) {
             return;
         }
+        if (isLaterRevocationList(target, entry)) {
+            report.add("kept " + target + ", because the list of the backup would revive revoked certificates");
+            return;
+        }
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             Files.move(target, replaced);
         }
@@ -249,6 +255,16 @@ final class Restore {
         // The restore of a younger backup must not take the lines that this file lacks for removed.
         Files.setLastModifiedTime(target, entry.getLastModifiedTime());
         restored(target, replaced);
+    }
+
+    /** The times of lists have whole seconds, so of two lists with one time the present one stays. */
+    private boolean isLaterRevocationList(Path target, ZipEntry entry) throws IOException {
+        Optional<Instant> present =
+                Files.exists(target) ? RevocationLists.issuedAt(Files.readAllBytes(target)) : Optional.empty();
+        return present.isPresent()
+                && RevocationLists.issuedAt(contentOf(entry))
+                        .filter(present.get()::isBefore)
+                        .isEmpty();
     }
 
     private void restored(Path target, Path replaced) {

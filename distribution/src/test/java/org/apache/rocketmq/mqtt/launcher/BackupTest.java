@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.process.Commands;
@@ -140,6 +141,22 @@ final class BackupTest {
         assertThat(other)
                 .isDirectoryRecursivelyContaining("glob:**/conf/connect.conf.before-restore-*")
                 .isDirectoryRecursivelyContaining("glob:**/meta/before-restore-*/state/CURRENT");
+    }
+
+    @Test
+    void restoreKeepsALaterRevocationListAndReplacesADamagedOne() throws IOException {
+        TestAuthority authority = TestAuthority.in(home.resolve("conf"), "devices");
+        Path list = authority.revoke("devices");
+        String ofBackup = Files.readString(list);
+        assertThat(run(new BackupMain(), home)).isZero();
+        String later = Files.readString(authority.revoke("devices", authority.client("stolen")));
+
+        assertThat(run(new RestoreMain(), home)).isZero();
+        assertThat(list).hasContent(later);
+
+        Files.writeString(list, later.substring(0, later.length() / 2));
+        assertThat(run(new RestoreMain(), home)).isZero();
+        assertThat(list).hasContent(ofBackup);
     }
 
     @Test

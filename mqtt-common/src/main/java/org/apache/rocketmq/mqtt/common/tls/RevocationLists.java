@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.tls;
 
+import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +21,18 @@ import org.slf4j.LoggerFactory;
 public record RevocationLists(List<X509CRL> lists, List<X509Certificate> trusted) {
 
     private static final Logger LOG = LoggerFactory.getLogger(RevocationLists.class);
+
+    /** When the newest list in a file was issued; empty if the file has other contents. */
+    public static Optional<Instant> issuedAt(byte[] file) {
+        try {
+            return CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(file)).stream()
+                    .map(list -> ((X509CRL) list).getThisUpdate().toInstant())
+                    .max(Comparator.naturalOrder());
+        } catch (GeneralSecurityException e) {
+            LOG.debug("not a revocation list", e);
+            return Optional.empty();
+        }
+    }
 
     /** Whether a list names a certificate of the chain. As in the JDK, a trusted name and key cannot be revoked. */
     public boolean revokes(List<X509Certificate> chain) {
