@@ -56,12 +56,15 @@ public final class CheckMain {
             return CONFIGURATION;
         }
         settings.warnings().forEach(out::println);
-        if (!checkRules(settings, out) || !checkMembers(settings, out)) {
+        boolean hasValidRules = checkRules(settings, out); // a fault must not hide the steps of the upgrade
+        if (!checkMembers(settings, out)) {
             return CONFIGURATION;
         }
-        Optional<StoredSite> earlier = printUpgradeSteps(settings, isIn(home, configuration), out);
-        if (earlier.isPresent()
-                && new UpgradeSteps(settings, earlier.get(), isIn(home, configuration)).stopsTheStart()) {
+        boolean hasOwnFiles = isIn(home, configuration);
+        Optional<StoredSite> earlier = printUpgradeSteps(settings, hasOwnFiles, out);
+        if (!hasValidRules
+                || earlier.filter(site -> new UpgradeSteps(settings, site, hasOwnFiles).stopsTheStart())
+                        .isPresent()) {
             return CONFIGURATION;
         }
         printSharing(settings, earlier.map(StoredSite::rules), out);

@@ -45,7 +45,9 @@ record RevocationSteps(Settings settings) {
         Stream<Path> member = metadata.isInside()
                 ? Stream.of(metadata.own().directory())
                 : metadata.nodes().map(NodeList::directory).stream();
-        return Stream.concat(member, Stream.of(metadata.nodeDirectory()));
+        return Stream.concat(
+                member,
+                Stream.of(metadata.nodeDirectory(), metadata.nodeDirectory().resolveSibling("rocketmq")));
     }
 
     private boolean hasUsersFile() {

@@ -11,7 +11,9 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
+import org.apache.rocketmq.mqtt.common.internal.access.RuleText;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.access.AclDefault;
 import org.apache.rocketmq.mqtt.cs.access.EarlierRules;
@@ -74,21 +76,42 @@ record StoredRules(Map<Tenant, String> byTenant, boolean areNew) {
                     + " deny nothing, so they have allowed everything. Now what they do not allow is denied. To keep"
                     + " what you have, save them with allow both as their last rule");
         }
-        int writtenOut = tenantsWith(Effect.WRITTEN_OUT, acl).size();
-        if (writtenOut > 0) {
-            steps.add("stored lists of rules that keep their effect by a new last rule, such as allow both: "
-                    + writtenOut + ". If a script saves such a list again, add that rule to its file");
+        List<Tenant> writtenOut = tenantsWith(Effect.WRITTEN_OUT, acl);
+        if (!writtenOut.isEmpty()) {
+            steps.add(
+                    "the stored rules of these tenants keep their effect by a new last rule, such as allow both: "
+                            + namesOf(writtenOut)
+                            + ". So their users still share the topics that no rule denies. To keep users"
+                            + " apart, end such a list with deny both. If a script saves one again, add its last rule to the file");
         }
+        byTenant.forEach((tenant, text) -> text.lines()
+                .flatMap(line -> RuleText.userIn(line).stream())
+                .filter(user -> isLogin(user, tenant))
+                .findFirst()
+                .ifPresent(login -> steps.add("a stored rule of the tenant " + tenant + " names the login "
+                        + PlainText.of(login, '?') + ", and so concerns no user. Write it for the name after the colon,"
+                        + " within that tenant; until then, the list cannot be saved again")));
         return List.copyOf(steps);
+    }
+
+    private boolean isLogin(String user, Tenant typedIn) {
+        Tenant named = Tenants.prefixOf(user);
+        return !named.isDefault() && byTenant.containsKey(named) && (typedIn.isDefault() || typedIn.equals(named));
+    }
+
+    private static String namesOf(List<Tenant> tenants) {
+        return tenants.stream().limit(MAX_NAMED).map(Tenant::toString).collect(Collectors.joining(", "))
+                + (tenants.size() > MAX_NAMED ? " and " + (tenants.size() - MAX_NAMED) + " more" : "");
     }
 
     /** The step of the upgrade for the scripts of a site with tenants. */
     List<String> stepsOfTenants() {
         return byTenant.size() == 1
                 ? List.of()
-                : List.of("scripts for tenants: a login such as acme:anna is refused in place of a user, only an admin"
-                        + " changes the quota of a whole tenant, and tenants add needs --adoptTopics for the name of a"
-                        + " deleted tenant or of a namespace with topics");
+                : List.of(
+                        "scripts for tenants: a login such as acme:anna is refused in place of a user, and an existing ban or quota for it concerns no user: see mqttctl bans list and quotas list. Only an admin"
+                                + " changes the quota of a whole tenant, and tenants add needs --adoptTopics for the name of a"
+                                + " deleted tenant or of a namespace with topics");
     }
 
     private List<Tenant> tenantsWith(Effect effect, AclChoice acl) {
@@ -111,11 +134,7 @@ record StoredRules(Map<Tenant, String> byTenant, boolean areNew) {
         if (open.isEmpty()) {
             return Optional.empty();
         }
-        String names = open.stream().limit(MAX_NAMED).map(Tenant::toString).collect(Collectors.joining(", "));
-        String where = byTenant.size() == 1
-                ? ""
-                : " in these tenants: " + names
-                        + (open.size() > MAX_NAMED ? " and " + (open.size() - MAX_NAMED) + " more" : "");
+        String where = byTenant.size() == 1 ? "" : " in these tenants: " + namesOf(open);
         return Optional.of("clients log in, but there are no rules" + where + ". So all users share all topics, unless"
                 + " their logins carry rules. To keep them apart, see docs/guides/authorization.md");
     }

@@ -20,7 +20,7 @@ final class StoredRuleStepsTest {
     private static final String OWN_TOPICS = "allow both topic=home/%u/#";
 
     @Test
-    void namesTheListsThatChangeAndCountsThoseThatAreWrittenOut() {
+    void namesTheListsThatChangeAndThoseThatAreWrittenOut() {
         StoredRules rules = new StoredRules(
                 Map.of(
                         Tenant.DEFAULT,
@@ -38,7 +38,7 @@ final class StoredRuleStepsTest {
         assertThat(rules.steps(BY_DEFAULT))
                 .satisfiesExactly(
                         step -> assertThat(step).startsWith("the stored rules of the tenant acme deny nothing"),
-                        step -> assertThat(step).contains("such as allow both: 1."));
+                        step -> assertThat(step).contains("such as allow both: beta. So their users still share"));
     }
 
     @Test
@@ -47,6 +47,14 @@ final class StoredRuleStepsTest {
 
         assertThat(rules.steps(BY_DEFAULT)).singleElement().asString().startsWith("the stored rules outside tenants");
         assertThat(rules.steps(WITH_FILE)).isEmpty();
+    }
+
+    @Test
+    void namesAStoredRuleForTheLoginOfATenantsUser() {
+        String text = StoredRuleText.marked("deny both user=other:bob\ndeny both user=acme:anna");
+        StoredRules rules = new StoredRules(Map.of(Tenant.DEFAULT, text, new Tenant("acme"), ""), true);
+
+        assertThat(rules.steps(BY_DEFAULT)).singleElement().asString().contains("names the login acme:anna");
     }
 
     @Test
