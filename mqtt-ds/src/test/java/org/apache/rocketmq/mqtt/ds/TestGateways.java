@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds;
 
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.internal.Gateways;
@@ -40,6 +42,7 @@ final class TestGateways implements AutoCloseable {
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
     private final Map<String, Gateway> gateways = new LinkedHashMap<>();
     private final UnaryOperator<TestSettings> changes;
+    private Set<Feature> features = EnumSet.allOf(Feature.class);
 
     /** One gateway node. */
     final class Gateway implements AutoCloseable {
@@ -55,7 +58,7 @@ final class TestGateways implements AutoCloseable {
         Gateway(String name, boolean canLag) {
             this.name = name;
             this.scheduler = new ThreadScheduler("scheduler-" + name);
-            this.member = cluster.join(name);
+            this.member = cluster.join(name, features);
             this.server = new DataServer(
                     changes.apply(new TestSettings(SharedRocketMq.get().namesrvAddr()))
                             .build(),
@@ -119,6 +122,12 @@ final class TestGateways implements AutoCloseable {
 
     TestGateways(UnaryOperator<TestSettings> changes) {
         this.changes = changes;
+    }
+
+    /** The gateways that start from now on offer only these. */
+    TestGateways with(Set<Feature> offered) {
+        features = offered;
+        return this;
     }
 
     /** The list of another gateway. These gateways learn of its changes only when they ask. */

@@ -134,9 +134,12 @@ final class Mqtt5PropertyWriter {
 
     /** Gson escapes only the control characters below the space. */
     private static String textOf(JsonElement json) {
-        return CONTROL.matcher(json.toString())
-                .replaceAll(found ->
-                        "\\\\u" + HexFormat.of().toHexDigits(found.group().charAt(0)));
+        String text = json.toString();
+        return !needsEscape(text)
+                ? text
+                : CONTROL.matcher(text)
+                        .replaceAll(found -> "\\\\u"
+                                + HexFormat.of().toHexDigits(found.group().charAt(0)));
     }
 
     /** Adds a property if RocketMQ can hold it. */

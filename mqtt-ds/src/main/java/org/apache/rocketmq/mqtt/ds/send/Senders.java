@@ -8,12 +8,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -46,9 +48,22 @@ record Senders(
     /** See {@link Content#stream}: announcing to this gateway's own subscribers never fails. */
     static final long OWN_STREAM = 0;
 
-    /** Gives the message a new unique key. */
+    /** Gives the message a new unique key, and leaves room for its light queues. */
     MessageCodec.Encoded encode(Message message) {
-        return MessageCodec.encode(message, cluster.calls().newKey());
+        String key = cluster.calls().newKey();
+        if (hasPropertiesForServices(message)) {
+            MessageCodec.Encoded encoded = MessageCodec.encodeForServices(message, key);
+            if (encoded.hasRoomForQueues()) {
+                return encoded;
+            }
+        }
+        return MessageCodec.encode(message, key);
+    }
+
+    /** A gateway of format 6 would not deliver escaped properties, so they stay in the body until the upgrade is finished. */
+    private boolean hasPropertiesForServices(Message message) {
+        return !message.properties().equals(PublishProperties.NONE)
+                && context.nodes().allSupport(Feature.FORMAT_7);
     }
 
     /** Prepares a message for some light queues. Its time to be stored begins now. */
