@@ -7,11 +7,13 @@ const OF_USER = ['self', 'signOut', 'changePassword'];
 
 /** An answer of the gateway that is not a success (RFC 9457), or no answer: then `status` is 0. */
 export class Problem extends Error {
-  /** @param {{status: number, code: string, detail: string}} problem */
-  constructor({ status, code, detail }) {
+  /** @param {{status: number, code: string, detail: string, dropped?: number, droppedBound?: string}} problem */
+  constructor({ status, code, detail, dropped, droppedBound }) {
     super(detail);
     this.status = status;
     this.code = code;
+    this.dropped = dropped;
+    this.droppedBound = droppedBound;
   }
 }
 
