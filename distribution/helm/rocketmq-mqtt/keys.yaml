@@ -177,6 +177,7 @@ backlogMaxMessages: plain
 backlogLatestOnly: plain
 retainedMaxAge: plain
 defaultParentTopic: plain
+skipLeadingSlash: plain
 autoCreateTopics: plain
 maxNumberedTopics: plain
 topicQueues: plain

@@ -151,18 +151,30 @@ final class AccessControl {
     /**
      * The caller closes the authorizer, if it can be closed.
      *
+     * @param skipsSlash whether {@code /a} and {@code a} share a RocketMQ topic
      * @param scheduler checks regularly whether the file of rules has changed
      * @throws ConfigurationException if a class of the user cannot be used
      * @throws GatewayException FATAL, if the rules have a fault
      */
     static Authorizer authorizer(
-            AclChoice acl, AccessFeed feed, Tenants tenants, Scheduler scheduler, Meters meters, Host host) {
+            AclChoice acl,
+            boolean skipsSlash,
+            AccessFeed feed,
+            Tenants tenants,
+            Scheduler scheduler,
+            Meters meters,
+            Host host) {
         if (acl.own().isPresent()) {
             return Plugin.load(acl.own().get(), Authorizer.class);
         }
 
         RuleAuthorizer rules = RuleAuthorizer.open(
-                acl.file().orElse(null), acl.otherwise(), new FileLogins(tenants::exists), host::millis, meters);
+                acl.file().orElse(null),
+                acl.otherwise(),
+                new FileLogins(tenants::exists),
+                skipsSlash,
+                host::millis,
+                meters);
         Scheduler.RepeatingTask _ = scheduler.every(
                 WatchedFiles.CHECK_INTERVAL.toMillis(), rules::reloadIfChanged); // ends with the scheduler
         AccessCopy unusedCopy = AccessCopy.of(feed, AccessStore.RULES, rows -> rules.useRows(rows.values()));

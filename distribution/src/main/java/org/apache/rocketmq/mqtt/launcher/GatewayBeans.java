@@ -265,7 +265,9 @@ class GatewayBeans {
             Meters meters,
             ThreadScheduler scheduler,
             Host host) {
-        Authorizer authorizer = AccessControl.authorizer(settings.acl(), accessFeed, tenants, scheduler, meters, host);
+        boolean skipsSlash = settings.ownStore().isEmpty() && settings.store().skipsLeadingSlash();
+        Authorizer authorizer =
+                AccessControl.authorizer(settings.acl(), skipsSlash, accessFeed, tenants, scheduler, meters, host);
         if (authorizer instanceof RuleAuthorizer rules) {
             rules.onChange(tenant -> stage.accessChanges().ifPresent(live -> live.rulesChanged(tenant)));
             RuleFileLog log = new RuleFileLog(rules, accessFeed.store(), () -> nodes.allSupport(Feature.FORMAT_7));

@@ -75,6 +75,7 @@ final class AccessAgreementTest {
         final Tokens tokens = new Tokens(folder.resolve("tokens"), Map.of(), InstantSource.system(), feed);
         final Authorizer rules = AccessControl.authorizer(
                 new AclChoice(Optional.empty(), AclDefault.DENY, Optional.empty(), true),
+                true,
                 feed,
                 Tenants.none(),
                 scheduler,

@@ -123,6 +123,7 @@ final class PluginTest {
                     .isEqualTo(2);
             assertThat(exitStatus(() -> AccessControl.authorizer(
                             acl,
+                            true,
                             new MemoryAccessStore().newFeed(),
                             Tenants.none(),
                             scheduler,

@@ -189,7 +189,7 @@ public final class DataServer implements AutoCloseable {
         Set<String> reserved = new HashSet<>(settings.reservedTopics());
         reserved.removeAll(closed);
         reserved.addAll(List.of(settings.dispatchTopic(), settings.retryTopic(), settings.notifyRetryTopic()));
-        parents = new ParentTopics(settings.defaultParentTopic(), reserved, closed);
+        parents = new ParentTopics(settings.defaultParentTopic(), reserved, closed, this::skipsSlash);
         Set<String> own = new HashSet<>(reserved);
         own.add(settings.defaultParentTopic());
         SendSettings sending = settings.forSending();
@@ -199,7 +199,7 @@ public final class DataServer implements AutoCloseable {
                 this::isRouted,
                 this::confirmBoundary,
                 new TrialSends(this::trialQueue, sending.sendTimeout().toMillis(), sending.awaitSlave()),
-                () -> gateways.nodes().allSupport(Feature.FORMAT_7));
+                this::isUpgraded);
         cluster = new Cluster(
                 host,
                 network,
@@ -217,7 +217,7 @@ public final class DataServer implements AutoCloseable {
                 settings.defaultParentTopic(),
                 new TreeSet<>(settings.ownTopics()),
                 meters);
-        queues = new QueueDirectory(routes, settings.hasPrivateP2p());
+        queues = new QueueDirectory(routes, settings.hasPrivateP2p(), this::isUpgraded);
         RecentBursts bursts = new RecentBursts();
         boundaries = new Boundaries(
                 cluster, bookmarks, gateways.nodes().self(), routes, this::mayAnnounceBoundary, scheduler);
@@ -270,6 +270,7 @@ public final class DataServer implements AutoCloseable {
         layout = new LayoutAgreement(
                 new LayoutAgreement.Settings(
                         settings.brokerChoice(),
+                        settings.skipsLeadingSlash(),
                         settings.dispatchTopic(),
                         settings.refreshInterval(),
                         sending.sendTimeout(),
@@ -320,6 +321,14 @@ public final class DataServer implements AutoCloseable {
 
     private CompletionStage<PullResponse> repair(QueueAddress queue, long offset, PullResponse pulled) {
         return displaced.of(queue, offset, pulled);
+    }
+
+    private boolean isUpgraded() {
+        return gateways.nodes().allSupport(Feature.FORMAT_7);
+    }
+
+    private boolean skipsSlash() {
+        return store.layout().skipsSlash();
     }
 
     private boolean isRouted(String storedIn, TopicName topic) {

@@ -38,6 +38,7 @@ import org.apache.rocketmq.mqtt.ds.send.SendSettings;
  * @param brokerChoice which messages are stored on the same broker
  * @param maxFileLightQueues budget of a broker that keeps each light queue in a file
  * @param hasPrivateP2p whether a message that addresses one client is kept from subscribers
+ * @param skipsLeadingSlash whether {@code /a/b} is stored in {@code a}, and not in the default topic
  * @param maxNumberedTopics limit of the created topics in one series of names with digits
  */
 public record StoreSettings(
@@ -63,6 +64,7 @@ public record StoreSettings(
         BrokerChoice brokerChoice,
         int maxFileLightQueues,
         boolean hasPrivateP2p,
+        boolean skipsLeadingSlash,
         int maxNumberedTopics,
         TopicAccess topicAccess,
         ClientIdUse clientIdUse,

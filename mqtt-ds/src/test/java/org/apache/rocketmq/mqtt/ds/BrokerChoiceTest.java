@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class BrokerChoiceTest {
 
     private static int hash(BrokerChoice choice, String topic, @Nullable String publisher) {
-        return choice.hashOf(new TopicName(topic), publisher == null ? null : new ClientId(publisher));
+        return choice.hashOf(new TopicName(topic), publisher == null ? null : new ClientId(publisher), true);
     }
 
     @Test
@@ -46,6 +46,16 @@ final class BrokerChoiceTest {
         assertThat(hash(BrokerChoice.PUBLISHER, "a/1", "one"))
                 .isEqualTo(hash(BrokerChoice.PUBLISHER, "b/2", "one"))
                 .isNotEqualTo(hash(BrokerChoice.PUBLISHER, "a/1", "other"));
+    }
+
+    @Test
+    void aLeadingSlashIsALevelButHidesNoAddressee() {
+        assertThat(hash(BrokerChoice.FIRST_LEVEL, "/a/1", null))
+                .isEqualTo(hash(BrokerChoice.FIRST_LEVEL, "/b/1", null))
+                .isEqualTo("".hashCode());
+        BrokerChoice choice = byDevice("3");
+        assertThat(hash(choice, "/down/p2p/car-7", null)).isEqualTo(hash(choice, "/up/car-7/speed", null));
+        assertThat(choice.hashOf(new TopicName("/down/p2p/car-7"), null, false)).isEqualTo("p2p".hashCode());
     }
 
     private static BrokerChoice byDevice(String... levels) {

@@ -141,6 +141,7 @@ public final class TestSettings {
                 brokerChoice,
                 maxFileLightQueues,
                 false,
+                true,
                 MAX_NUMBERED_TOPICS,
                 topicAccess,
                 clientIdUse,

@@ -9,6 +9,11 @@ final class ProgramSteps {
     static final String HEADING = "these steps concern you if your services or scripts do this:";
 
     static final List<String> ALL = List.of(
+            "read topics with a leading slash, such as /a/b, in the default topic (MQTT_DEFAULT): set"
+                    + " skipLeadingSlash=false together with this release, or they go to the topic a once the upgrade"
+                    + " is finished",
+            "subscribe to /a/p2p/ID with another client ID than ID: set privateP2pMessages=false",
+            "publish to /a/b, while a rule denies a/b: allow /a/b in an earlier rule",
             "ask for receipts by MQTT or AMQP, and read them in RocketMQ or at the webhook: also read the tag and the"
                     + " type clientReceipt",
             "read a device's user property user, username or clientid as a property of RocketMQ or a header of AMQP:"

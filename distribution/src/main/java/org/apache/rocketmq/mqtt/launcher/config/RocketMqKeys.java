@@ -30,6 +30,9 @@ final class RocketMqKeys {
     static final KeySection TOPICS = new KeySection(SERVICE, "Topics in RocketMQ");
     static final Key<String> DEFAULT_PARENT_TOPIC = TOPICS.key("defaultParentTopic", "MQTT_DEFAULT", Syntax.topic())
             .describe("Stores messages if the first level of their MQTT topic has no RocketMQ topic.");
+    static final Key<Boolean> SKIP_LEADING_SLASH = TOPICS.key("skipLeadingSlash", "true", Syntax.flag())
+            .describe(
+                    "Whether `/a/b` is stored in the RocketMQ topic `a`, like `a/b`; false: in `defaultParentTopic`.");
     static final Key<Boolean> AUTO_CREATE_TOPICS = TOPICS.key("autoCreateTopics", "true", Syntax.flag())
             .describe("Whether the gateway creates missing RocketMQ topics.");
     static final Key<Integer> MAX_NUMBERED_TOPICS = TOPICS.key("maxNumberedTopics", "20", Syntax.number(0, 1000))

@@ -288,6 +288,7 @@ public record Settings(
                 },
                 checked.get(RocketMqKeys.MAX_FILE_LIGHT_QUEUES),
                 checked.get(AclKeys.PRIVATE_P2P),
+                checked.get(RocketMqKeys.SKIP_LEADING_SLASH),
                 checked.get(RocketMqKeys.MAX_NUMBERED_TOPICS),
                 topicAccess(checked),
                 clientIdUse(checked),

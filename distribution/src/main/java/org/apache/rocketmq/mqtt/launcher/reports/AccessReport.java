@@ -213,7 +213,7 @@ public record AccessReport(
     @Override
     public @Nullable String loginRuleFor(Person client, String action, String topic, Qos qos) {
         RuleAuthorizer.Match match =
-                LoginAuthorizer.decisive(client, action, TenantAuthorizer.local(client, topic), qos);
+                new LoginAuthorizer(authorizer).decisive(client, action, TenantAuthorizer.local(client, topic), qos);
         return match == null ? null : match.toString();
     }
 

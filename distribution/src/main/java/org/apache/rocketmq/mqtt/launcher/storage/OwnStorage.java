@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.launcher.storage;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
@@ -24,6 +25,7 @@ import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Store;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.event.FigureSource;
@@ -47,7 +49,9 @@ public final class OwnStorage implements Storage {
         this.store = store;
         this.parts = parts;
         boolean hasPrivateP2p = parts.settings().store().hasPrivateP2p();
-        writer = new StoreWriter(store, parts.routes(), hasPrivateP2p, tracer, parts.meters(), parts.host());
+        BooleanSupplier isUpgraded = () -> parts.gateways().nodes().allSupport(Feature.FORMAT_7);
+        writer =
+                new StoreWriter(store, parts.routes(), hasPrivateP2p, isUpgraded, tracer, parts.meters(), parts.host());
         queues = new StoreQueues(store, parts.host());
         memory = MemoryBudget.ofGateway(Runtime.getRuntime().maxMemory() / 8, parts.meters());
         archive = new StoreArchive(store);
@@ -55,7 +59,7 @@ public final class OwnStorage implements Storage {
         receipts = new ReceiptDesk(
                 awaitedReceipts,
                 parts.settings().devices().receipts(),
-                new QueueDirectory(parts.routes(), hasPrivateP2p),
+                new QueueDirectory(parts.routes(), hasPrivateP2p, isUpgraded),
                 archive::idOf,
                 parts.gateways().nodes().self(),
                 parts.meters(),

@@ -171,6 +171,7 @@ public final class WarmUp {
                 BrokerChoice.FIRST_LEVEL,
                 AMPLE_LIGHT_QUEUES,
                 true,
+                true,
                 0,
                 TopicAccess.ALL,
                 ClientIdUse.NONE,

@@ -38,6 +38,7 @@ final class UpgradeStepsTest {
         String text = check();
 
         assertThat(text).contains("upgrade from format 6", "clientReceipt", "mqttUsername", "UTF-8", "removals");
+        assertThat(text).contains("skipLeadingSlash=false");
         assertThat(stepsIn(text))
                 .satisfiesExactly(
                         step -> assertThat(step).contains("scripts for tenants"),

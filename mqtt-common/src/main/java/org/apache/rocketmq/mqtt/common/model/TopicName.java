@@ -48,9 +48,12 @@ public record TopicName(String value) implements Comparable<TopicName> {
         return isReserved() && Tenant.localStartsWith(value, REPLY_PREFIX);
     }
 
-    /** The client of a point-to-point message: everything after {@code {first}/p2p/}, in the topic's tenant; null for other topics. */
+    /**
+     * The client of a point-to-point message: everything after {@code {first}/p2p/} or {@code /{first}/p2p/}, in the
+     * topic's tenant; null for other topics.
+     */
     public @Nullable ClientId addressee() {
-        String local = isReserved() ? Tenant.local(value) : value;
+        String local = LeadingSlash.skip(isReserved() ? Tenant.local(value) : value);
         int slash = local.indexOf('/');
         if (slash < 0 || !local.startsWith(CLIENT_LEVEL, slash)) {
             return null;

@@ -50,7 +50,8 @@ public abstract class StoreKit {
     }
 
     private StoreContract.Subject asInAGateway() {
-        StoreWriter writer = new StoreWriter(store, routes, false, Tracer.NONE, new CountingMeters(), Host.system());
+        StoreWriter writer =
+                new StoreWriter(store, routes, false, () -> true, Tracer.NONE, new CountingMeters(), Host.system());
         return new StoreContract.Subject(writer, new StoreQueues(store, Host.system()), writer, routes);
     }
 

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.util.Locale;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.topic.FilterComparison;
+import org.apache.rocketmq.mqtt.common.model.LeadingSlash;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
@@ -59,11 +60,11 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
         return new Subscribe(person, Actions.valueOf(action.name()), ALL, Qos.AT_LEAST_ONCE, queue);
     }
 
-    /** The parameters are those of {@code Authorizer.ruleAgainst}. */
-    static AccessRequest of(Person person, String action, String topic, Qos qos) {
+    /** The parameters are those of {@code Authorizer.ruleAgainst}, and of {@link Publish}. */
+    static AccessRequest of(Person person, String action, String topic, Qos qos, boolean skipsSlash) {
         return switch (action) {
             case "publish", "retain", "will", "delayed" ->
-                new Publish(person, new TopicName(topic), qos, action.equals("retain"));
+                new Publish(person, new TopicName(topic), qos, action.equals("retain"), skipsSlash);
             case "reply" -> new Reply(person, new TopicName(topic), qos);
             case "partial" -> partial(person, new TopicFilter(topic), qos);
             case "replay" -> replay(person, new TopicFilter(topic), qos);
@@ -76,6 +77,12 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
                 queue(person, topic, QueueAction.valueOf(action.toUpperCase(Locale.ROOT)));
             default -> new Subscribe(person, new TopicFilter(topic), qos);
         };
+    }
+
+    /** The request without its {@link LeadingSlash}, if both reach the same addressee or RocketMQ topic; else null. */
+    @Nullable
+    AccessRequest withoutSlash() {
+        return null;
     }
 
     /** Whether it needs a rule with a topic, see {@link RuleAuthorizer#maySeeClients}. */
@@ -159,16 +166,29 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
     static sealed class Publish extends AccessRequest {
         private final TopicName topic;
         private final boolean retain;
+        private final boolean skipsSlash;
 
-        Publish(Person person, TopicName topic, Qos qos, boolean retain) {
-            this(person.tenant(), person, topic, qos, retain);
+        Publish(Person person, TopicName topic, Qos qos, boolean retain, boolean skipsSlash) {
+            this(person.tenant(), person, topic, qos, retain, skipsSlash);
         }
 
-        /** @param tenant that of the person */
-        Publish(Tenant tenant, Person person, TopicName topic, Qos qos, boolean retain) {
+        /**
+         * @param tenant that of the person
+         * @param skipsSlash whether {@code /a} and {@code a} share a RocketMQ topic
+         */
+        Publish(Tenant tenant, Person person, TopicName topic, Qos qos, boolean retain, boolean skipsSlash) {
             super(tenant, person, Actions.PUBLISH, topic.value(), qos, "");
             this.topic = topic;
             this.retain = retain;
+            this.skipsSlash = skipsSlash;
+        }
+
+        @Override
+        @Nullable
+        AccessRequest withoutSlash() {
+            return LeadingSlash.isIn(topic.value()) && (skipsSlash || topic.addressee() != null)
+                    ? new Publish(tenant, person, new TopicName(LeadingSlash.skip(topic.value())), qos, retain, false)
+                    : null;
         }
 
         @Override
@@ -190,7 +210,7 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
     /** The answer to a request needs no rule, and only a rule that names its topic denies it. */
     static final class Reply extends Publish {
         Reply(Person person, TopicName topic, Qos qos) {
-            super(person, topic, qos, false);
+            super(person, topic, qos, false, false);
         }
 
         @Override

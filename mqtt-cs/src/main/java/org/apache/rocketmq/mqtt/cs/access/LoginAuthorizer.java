@@ -67,8 +67,15 @@ public final class LoginAuthorizer implements Authorizer {
 
     @Override
     public boolean mayPublish(Person client, TopicName topic, Qos qos, boolean retain) {
-        Rule rule = client.rules().isEmpty() ? null : firstMatch(new AccessRequest.Publish(client, topic, qos, retain));
+        Rule rule = client.rules().isEmpty()
+                ? null
+                : firstMatch(new AccessRequest.Publish(client, topic, qos, retain, skipsSlash()));
         return rule == null ? next.mayPublish(client, topic, qos, retain) : rule.allows();
+    }
+
+    /** Beside a plug-in, the denials of a login take the safe side. */
+    private boolean skipsSlash() {
+        return !(next instanceof RuleAuthorizer own) || own.skipsSlash();
     }
 
     @Override
@@ -149,10 +156,10 @@ public final class LoginAuthorizer implements Authorizer {
     }
 
     /** Like {@link RuleAuthorizer#decisive}, among the rules of the login. */
-    public static RuleAuthorizer.@Nullable Match decisive(Person client, String action, String topic, Qos qos) {
+    public RuleAuthorizer.@Nullable Match decisive(Person client, String action, String topic, Qos qos) {
         Rule rule = client.rules().isEmpty()
                 ? null
-                : valid(client.rules()).rules.firstMatch(AccessRequest.of(client, action, topic, qos));
+                : valid(client.rules()).rules.firstMatch(AccessRequest.of(client, action, topic, qos, skipsSlash()));
         return rule == null ? null : new RuleAuthorizer.Match(SOURCE, rule.line(), rule.text(), rule.allows());
     }
 

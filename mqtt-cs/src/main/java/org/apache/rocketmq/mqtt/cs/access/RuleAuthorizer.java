@@ -50,6 +50,7 @@ public final class RuleAuthorizer implements Authorizer {
     private static final RuleSources NO_RULES = new RuleSources(NO_STORED, NO_FILE, true);
 
     private final AclDefault otherwise;
+    private final boolean skipsSlash;
     private final LongSupplier millis;
     private final RuleHistory history;
     private final @Nullable WatchedFiles<RuleFile> file;
@@ -76,9 +77,11 @@ public final class RuleAuthorizer implements Authorizer {
         }
     }
 
-    private RuleAuthorizer(@Nullable WatchedFiles<RuleFile> file, AclDefault otherwise, LongSupplier millis) {
+    private RuleAuthorizer(
+            @Nullable WatchedFiles<RuleFile> file, AclDefault otherwise, boolean skipsSlash, LongSupplier millis) {
         this.file = file;
         this.otherwise = otherwise;
+        this.skipsSlash = skipsSlash;
         this.millis = millis;
         fileInUse = new FileVersion(millis.getAsLong(), file == null ? NO_FILE : file.current());
         history = new RuleHistory(fileInUse.sinceMillis());
@@ -92,12 +95,26 @@ public final class RuleAuthorizer implements Authorizer {
      */
     public static RuleAuthorizer open(@Nullable Path file, boolean allowByDefault, Meters meters) {
         return open(
-                file, allowByDefault ? AclDefault.ALLOW : AclDefault.DENY, FileLogins.WITHOUT_TENANTS, () -> 0, meters);
+                file,
+                allowByDefault ? AclDefault.ALLOW : AclDefault.DENY,
+                FileLogins.WITHOUT_TENANTS,
+                true,
+                () -> 0,
+                meters);
     }
 
-    /** The same with a clock, without which former versions of the file never apply. */
+    /**
+     * The same with a clock, without which former versions of the file never apply.
+     *
+     * @param skipsSlash whether {@code /a} and {@code a} share a RocketMQ topic, and so their denials
+     */
     public static RuleAuthorizer open(
-            @Nullable Path file, AclDefault otherwise, FileLogins logins, LongSupplier millis, Meters meters) {
+            @Nullable Path file,
+            AclDefault otherwise,
+            FileLogins logins,
+            boolean skipsSlash,
+            LongSupplier millis,
+            Meters meters) {
         WatchedFiles<RuleFile> watched = file == null
                 ? null
                 : WatchedFiles.open(
@@ -109,7 +126,7 @@ public final class RuleAuthorizer implements Authorizer {
                         },
                         meters.counter("mqtt_acl_reloads", "result", "done"),
                         meters.counter("mqtt_acl_reloads", "result", "refused"));
-        RuleAuthorizer rules = new RuleAuthorizer(watched, otherwise, millis);
+        RuleAuthorizer rules = new RuleAuthorizer(watched, otherwise, skipsSlash, millis);
         meters.gauge("mqtt_acl_rules", () -> rules.of(Tenant.DEFAULT).size());
         logWarnings(rules.listing());
         return rules;
@@ -224,6 +241,10 @@ public final class RuleAuthorizer implements Authorizer {
         return fileInUse;
     }
 
+    boolean skipsSlash() {
+        return skipsSlash;
+    }
+
     boolean needsFileLog() {
         return history.keepsFiles(of(Tenant.DEFAULT));
     }
@@ -253,7 +274,7 @@ public final class RuleAuthorizer implements Authorizer {
     /** Compares the rules in use with a draft. Not for event loops. */
     public RuleChange changeTo(RulesOfClients.Draft draft) {
         RuleFile stored = RuleFile.parse(STORED, draft.text(), false);
-        return new RuleChange(of(draft.tenant()), sourcesWith(draft.tenant(), stored));
+        return new RuleChange(of(draft.tenant()), sourcesWith(draft.tenant(), stored), skipsSlash);
     }
 
     /** The rules at an earlier time; null if they are the present ones, or were not kept. */
@@ -296,7 +317,7 @@ public final class RuleAuthorizer implements Authorizer {
         Tenant tenant = person.tenant();
         RuleSources sources = of(tenant);
         return (sources.allowByDefault() && sources.isEmpty())
-                || isAllowed(new AccessRequest.Publish(tenant, person, topic, qos, retain), sources);
+                || isAllowed(new AccessRequest.Publish(tenant, person, topic, qos, retain, skipsSlash), sources);
     }
 
     @Override
@@ -339,7 +360,7 @@ public final class RuleAuthorizer implements Authorizer {
 
     @Override
     public String ruleAgainst(Person person, String action, String topic, Qos qos) {
-        AccessRequest request = AccessRequest.of(person, action, topic, qos);
+        AccessRequest request = AccessRequest.of(person, action, topic, qos, skipsSlash);
         return (of(request.tenant).allowByDefault() && !hasRules(request.tenant)) || isAllowed(request)
                 ? ""
                 : causeOfDenial(request);
@@ -347,7 +368,7 @@ public final class RuleAuthorizer implements Authorizer {
 
     /** The parameters are those of {@link #ruleAgainst}. Returns null if no rule matches. */
     public @Nullable Match decisive(Person person, String action, String topic, Qos qos) {
-        return decisive(AccessRequest.of(person, action, topic, qos));
+        return decisive(AccessRequest.of(person, action, topic, qos, skipsSlash));
     }
 
     @Nullable

@@ -24,7 +24,7 @@ import org.apache.rocketmq.mqtt.cs.access.Rule.Actions;
  * Finds the rights that clients would lose by other rules. A right is lost where an old rule that allows meets a new one
  * that denies, so it tries samples of what such pairs have in common. Immutable; not for event loops.
  */
-public record RuleChange(RuleSources before, RuleSources after) {
+public record RuleChange(RuleSources before, RuleSources after, boolean skipsSlash) {
 
     /** Stands for the decision without a rule. */
     private static final Rule REST = RuleParser.parse(0, List.of("deny", "both"));
@@ -85,7 +85,7 @@ public record RuleChange(RuleSources before, RuleSources after) {
         private final ClientId id;
         private final Person person;
         private final List<Qos> levels;
-        /** Deeper topics than the rules name are all alike. */
+        /** Deeper topics than the rules name, also behind a leading slash, are all alike. */
         private final int depth;
 
         private final List<TopicFilter> partial = new ArrayList<>();
@@ -97,7 +97,7 @@ public record RuleChange(RuleSources before, RuleSources after) {
             levels = rules.stream().anyMatch(rule -> rule.minQos() != REST.minQos() || rule.maxQos() != REST.maxQos())
                     ? List.of(Qos.values())
                     : List.of(Qos.AT_LEAST_ONCE);
-            depth = 1
+            depth = 2
                     + rules.stream()
                             .mapToInt(rule -> RuleKeys.of(rule, false).levels().size())
                             .max()
@@ -119,6 +119,23 @@ public record RuleChange(RuleSources before, RuleSources after) {
         }
 
         void tryPair(Rule rule, Rule other) {
+            tryOwnTopics(rule, other);
+            tryBehindSlash(rule, other);
+            tryBehindSlash(other, rule);
+        }
+
+        /** A rule for {@code a/#} decides whether {@code /a/#} is denied, so it meets the rules for those topics too. */
+        private void tryBehindSlash(Rule rule, Rule other) {
+            String behind = "/" + topicsOf(rule).value();
+            if (rule.topic() != null && rule.actions().includes(Actions.PUBLISH) && TopicFilter.fault(behind) == null) {
+                TopicFilter area = FilterComparison.intersection(new TopicFilter(behind), topicsOf(other));
+                if (area != null) {
+                    List.of("publish", "retain").forEach(action -> tryArea(action, "", area));
+                }
+            }
+        }
+
+        private void tryOwnTopics(Rule rule, Rule other) {
             TopicFilter area = Stream.of(rule, other).allMatch(each -> each.pattern() != null)
                     ? FilterComparison.intersection(topicsOf(rule), topicsOf(other))
                     : topicsOf(rule.pattern() == null ? other : rule);
@@ -171,7 +188,7 @@ public record RuleChange(RuleSources before, RuleSources after) {
         }
 
         private boolean isLost(String action, String topic, Qos qos) {
-            AccessRequest request = AccessRequest.of(person, action, topic, qos);
+            AccessRequest request = AccessRequest.of(person, action, topic, qos, skipsSlash);
             return !after.allows(request) && before.allows(request);
         }
 

@@ -54,10 +54,16 @@ final class RuleSet {
         return (used.contains(Placeholder.CLIENT) ? ODD_CLIENT : 0) | (used.contains(Placeholder.USER) ? ODD_USER : 0);
     }
 
-    /** Returns the first matching rule; null if there is none. */
+    /**
+     * Returns the first matching rule; null if there is none. A rule that denies {@code a/b} also matches {@code /a/b},
+     * or a slash would get a message past it to the same service or client.
+     */
     @Nullable
     Rule firstMatch(AccessRequest request) {
-        return first(request, request.person);
+        Rule own = first(request, request.person);
+        AccessRequest other = own != null && !own.allows() ? null : request.withoutSlash();
+        Rule ofOther = other == null ? null : first(other, other.person);
+        return ofOther != null && !ofOther.allows() && (own == null || ofOther.line() < own.line()) ? ofOther : own;
     }
 
     @Nullable

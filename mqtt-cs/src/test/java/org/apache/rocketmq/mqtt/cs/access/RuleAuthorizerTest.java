@@ -79,7 +79,7 @@ final class RuleAuthorizerTest {
     void keepsItsRulesIfTheChangedFileNamesTheLoginOfATenantsUser() throws IOException {
         Files.writeString(file, "deny both user=other:anna\nallow publish topic=a\n");
         FileLogins logins = new FileLogins(new Tenant("acme")::equals);
-        RuleAuthorizer rules = RuleAuthorizer.open(file, AclDefault.DENY, logins, () -> 0, meters);
+        RuleAuthorizer rules = RuleAuthorizer.open(file, AclDefault.DENY, logins, true, () -> 0, meters);
 
         Files.writeString(file, "deny both User=acme:anna\nallow both\n");
         reloadTwice(rules);

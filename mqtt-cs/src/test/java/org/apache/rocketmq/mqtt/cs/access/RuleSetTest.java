@@ -228,7 +228,7 @@ final class RuleSetTest {
                 String topic = levels(random, "a", "b", "c1", "a-u1", "");
                 String filter = levels(random, "a", "b", "c1", "a-u1", "", "+") + one(random, "", "/#");
                 for (AccessRequest request : List.of(
-                        new AccessRequest.Publish(who, new TopicName(topic), qos, random.nextBoolean()),
+                        new AccessRequest.Publish(who, new TopicName(topic), qos, random.nextBoolean(), false),
                         new AccessRequest.Subscribe(who, new TopicFilter(i == 0 ? "#" : filter), qos))) {
                     assertThat(set.firstMatch(request))
                             .isSameAs(rules.stream()
@@ -259,7 +259,7 @@ final class RuleSetTest {
                 .collect(Collectors.joining("\n"));
         Person who = person("u-999-a", "999", "2001:999::1");
         AccessRequest request =
-                new AccessRequest.Publish(who, new TopicName("site/999/999/x"), Qos.AT_MOST_ONCE, false);
+                new AccessRequest.Publish(who, new TopicName("site/999/999/x"), Qos.AT_MOST_ONCE, false, true);
         List<Rule> compared = new ArrayList<>();
 
         RuleFile.parse("rules", text, false)

@@ -46,7 +46,7 @@ final class StoredRulesTest {
 
     private static RuleAuthorizer stored(AclDefault otherwise, boolean isNew, String text) {
         RuleAuthorizer rules =
-                RuleAuthorizer.open(null, otherwise, FileLogins.WITHOUT_TENANTS, () -> 0, new CountingMeters());
+                RuleAuthorizer.open(null, otherwise, FileLogins.WITHOUT_TENANTS, true, () -> 0, new CountingMeters());
         Row row = new Row(AccessStore.RULES, text.replace(';', '\n'), 1);
         rules.useRows(isNew ? List.of(row, new Row(AccessStore.NEW_RULES, "", 1)) : List.of(row));
         return rules;
@@ -124,6 +124,37 @@ final class StoredRulesTest {
                 .hasMessageContaining("regular expression");
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            deny publish topic=a/#;allow both,                              /a/1,     false, true
+            deny both topic=a/p2p/#;allow both,                             /a/p2p/c, false, false
+            deny publish topic=+/p2p/#;allow both topic=/a/#,               /a/p2p/c, false, false
+            deny publish topic=%u/#;allow both,                             /ann,     false, true
+            deny publish topic=a/#;allow both,                              //a/1,    true,  true
+            deny publish topic=p2p/#;allow both,                            /p2p/c,   true,  true
+            deny publish topic=/a/#;allow both,                             a/1,      true,  true
+            deny subscribe topic=a/#;allow both,                            /a/1,     true,  true
+            allow publish topic=/a/#;deny publish topic=a/#,                /a/1,     true,  true
+            allow publish topic=a/1;deny publish topic=a/#;allow both,      /a/1,     true,  true
+            allow publish topic=a/#,                                        /a/1,     false, false
+            """)
+    void aDenialAlsoHoldsBehindASlashThatDoesNotCount(
+            String text, String topic, boolean isAllowed, boolean isAllowedInDefaultTopic) {
+        for (boolean skipsSlash : List.of(true, false)) {
+            RuleAuthorizer rules = RuleAuthorizer.open(
+                    null, AclDefault.DENY, FileLogins.WITHOUT_TENANTS, skipsSlash, () -> 0, new CountingMeters());
+            Person withOwnRules =
+                    new Person(PUMP.client(), PUMP.user(), PUMP.address(), LoginRules.of(text.replace(';', '\n')));
+            boolean expected = skipsSlash ? isAllowed : isAllowedInDefaultTopic;
+
+            assertThat(new LoginAuthorizer(rules).mayPublish(withOwnRules, new TopicName(topic), QOS, false))
+                    .isEqualTo(expected);
+            rules.useStored(text.replace(';', '\n'));
+            assertThat(rules.mayPublish(PUMP, new TopicName(topic), QOS, false)).isEqualTo(expected);
+            assertThat(rules.ruleAgainst(PUMP, "publish", topic, QOS).isEmpty()).isEqualTo(expected);
+        }
+    }
+
     /** An exclamation mark stands for a right that the subscription uses. */
     @ParameterizedTest
     @CsvSource(textBlock = """
@@ -134,6 +165,7 @@ final class StoredRulesTest {
             allow both topic=a/#, allow publish topic=a/#, a/1, subscribe a/1!
             allow both topic=a/+, deny publish topic=+/b;allow both topic=a/+, a/1, publish a/b
             allow both;deny publish topic=b, deny publish topic=b;allow both, a, publish b
+            allow both topic=/a/#, deny publish topic=a/b;allow both topic=/a/#, /a/1, publish /a/b
             allow both, deny publish retain=yes qos>=2;allow both, a, retain #
             allow both, deny join group=g;allow both, $share/g/a, subscribe $share/g/a!;join $share/g/#
             allow both, deny consume queue=q;allow both, a, consume q
@@ -203,7 +235,7 @@ final class StoredRulesTest {
 
     private static RuleAuthorizer startedAt(long millis, Path file, MemoryAccessStore store, boolean isUpgraded) {
         RuleAuthorizer rules = RuleAuthorizer.open(
-                file, AclDefault.DENY, FileLogins.WITHOUT_TENANTS, () -> millis, new CountingMeters());
+                file, AclDefault.DENY, FileLogins.WITHOUT_TENANTS, true, () -> millis, new CountingMeters());
         var _ = AccessCopy.of(store.newFeed(), AccessStore.RULES, rows -> rules.useRows(rows.values()));
         new RuleFileLog(rules, store, () -> isUpgraded).update();
         return rules;
@@ -247,8 +279,8 @@ final class StoredRulesTest {
     @Test
     void aNewRightInTheFileOpensOnlyLaterMessages(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("acl"), "allow both topic=a\nallow partial");
-        RuleAuthorizer rules =
-                RuleAuthorizer.open(file, AclDefault.DENY, FileLogins.WITHOUT_TENANTS, () -> 10, new CountingMeters());
+        RuleAuthorizer rules = RuleAuthorizer.open(
+                file, AclDefault.DENY, FileLogins.WITHOUT_TENANTS, true, () -> 10, new CountingMeters());
         Files.writeString(file, "allow both");
         rules.reloadIfChanged();
         rules.reloadIfChanged();

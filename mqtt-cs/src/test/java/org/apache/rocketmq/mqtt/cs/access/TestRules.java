@@ -36,7 +36,7 @@ final class TestRules {
     }
 
     boolean publish(Person who, String topic, int qos, boolean retain) {
-        return allows(new AccessRequest.Publish(who, new TopicName(topic), Qos.of(qos), retain));
+        return allows(new AccessRequest.Publish(who, new TopicName(topic), Qos.of(qos), retain, true));
     }
 
     boolean subscribe(Person who, String filter) {

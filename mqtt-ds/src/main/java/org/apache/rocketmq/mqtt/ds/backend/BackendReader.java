@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
+import org.apache.rocketmq.mqtt.common.model.LeadingSlash;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -27,6 +28,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
 import org.apache.rocketmq.mqtt.ds.backend.topic.AgreedStartPoints;
 import org.apache.rocketmq.mqtt.ds.backend.topic.NewTopicStart;
 import org.apache.rocketmq.mqtt.ds.backend.topic.ServiceTopics;
+import org.apache.rocketmq.mqtt.ds.backend.topic.SlashFilters;
 import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedLevels;
 import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedTopics;
 import org.apache.rocketmq.mqtt.ds.backend.topic.TopicDiscovery;
@@ -62,6 +64,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
     private final TopicDirectory directory;
     private final ServiceReceipts receipts;
     private final SubscribedLevels levels;
+    private final SlashFilters slashFilters;
     private final NewTopicStart newTopicStart;
 
     private Set<String> listed = Set.of();
@@ -101,6 +104,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                 level -> exists(topics, level),
                 new LevelChanges(),
                 cluster.host()::nanos);
+        this.slashFilters = new SlashFilters(parents, queues, levels);
         this.context = new BackendContext(
                 cluster,
                 levels,
@@ -155,6 +159,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
 
     /** To be called when all stored routes are known. Completes when a node reads the messages to single clients. */
     public CompletionStage<Void> start(Duties duties, long refreshMillis) {
+        slashFilters.start(context.scheduler());
         levels.started();
         context.owner().execute(context.subscribed()::started);
         TopicDiscovery discovery = new TopicDiscovery(
@@ -216,7 +221,8 @@ public final class BackendReader implements RouteListener, AutoCloseable {
 
     /** Completes when messages of backend services that match a subscribed filter are read from now on. */
     public CompletionStage<Void> startReading(TopicFilter filter) {
-        Set<String> topics = topicsOf(filter);
+        Set<String> topics = new LinkedHashSet<>(topicsOf(filter));
+        slashFilters.topicOf(filter).ifPresent(topics::add);
         topics.forEach(context.cluster().strays()::onSubscribed);
         return Stages.all(topics.stream().map(levels::check).toList()).thenCompose(checked -> {
             directory.prepareNamespace(topics.iterator().next());
@@ -283,6 +289,9 @@ public final class BackendReader implements RouteListener, AutoCloseable {
     /** Always includes the default topic, which has the messages of missing topics: a topic may be created later. */
     private Set<String> topicsOf(TopicFilter filter) {
         String parent = parents.of(filter.value());
+        if (LeadingSlash.isIn(filter.value())) {
+            return Set.of(parents.defaultBeside(parent)); // SlashFilters has the other one
+        }
         return Tenant.local(filter).startsWithWildcard()
                 ? Set.of(Namespaces.topicIn(Tenant.of(filter), AgreedStartPoints.ALL))
                 : new LinkedHashSet<>(List.of(parent, parents.defaultBeside(parent)));

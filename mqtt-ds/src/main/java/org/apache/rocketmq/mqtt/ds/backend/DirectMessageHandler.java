@@ -99,7 +99,7 @@ record DirectMessageHandler(
     }
 
     private CompletionStage<Void> deliver(MessageExt stored, boolean again, QueueDispatcher queue) {
-        QueueName addressed = addressedByTopic(stored);
+        QueueName addressed = addressedByTopic(stored, queue.queues());
         Set<QueueName> lacking =
                 dispatcher.lacking(stored, queue.broker(), true, addressed == null ? Set.of() : Set.of(addressed));
         boolean matters = !lacking.isEmpty() || (again && mayAddressClient(stored));
@@ -117,7 +117,7 @@ record DirectMessageHandler(
     }
 
     /** The direct queue of the client in the MQTT topic; null if there is none, or the message names such queues. */
-    private @Nullable QueueName addressedByTopic(MessageExt stored) {
+    private static @Nullable QueueName addressedByTopic(MessageExt stored, QueueDirectory queues) {
         boolean namesClient = MessageCodec.queueNames(stored).stream()
                 .anyMatch(name -> MessageCodec.isDirectQueue(name) && MessageCodec.queueName(name) != null);
         TopicName topic = namesClient || !MessageCodec.hasTopicProperty(stored) ? null : MessageCodec.topicOf(stored);

@@ -114,6 +114,11 @@ public final class LightQueueDispatcher {
         return lacking;
     }
 
+    /** See {@link QueueDirectory#asOfNow}. */
+    QueueDirectory queues() {
+        return queues.asOfNow();
+    }
+
     Set<QueueName> routedTo(TopicName topic) {
         return queues.routedTo(topic);
     }

@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.RequestQueue;
+import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
@@ -92,6 +93,9 @@ final class QueueDispatcher implements QueueHandler {
      */
     private Dispatch.Finder finder = Dispatch.Finder.ROUTED;
 
+    /** The same for both handlers of the message that {@link #handle} is passing on. */
+    private QueueDirectory queues;
+
     /** Decides what a message needs, and {@linkplain #add adds} it for the light queues that lack it. */
     interface Router extends BackendMessageHandler {
         CompletionStage<Void> handle(MessageExt stored, boolean again, QueueDispatcher queue);
@@ -104,10 +108,15 @@ final class QueueDispatcher implements QueueHandler {
         this.router = router;
         this.earlier = new EarlierDispatches(broker, store.references());
         this.run = store.newRun();
+        this.queues = store.queues();
     }
 
     Broker broker() {
         return broker;
+    }
+
+    QueueDirectory queues() {
+        return queues;
     }
 
     ShardAssignment assignment() {
@@ -129,6 +138,7 @@ final class QueueDispatcher implements QueueHandler {
             blocks = new HashMap<>(blocks);
             blocks.put(stored.getQueueId(), block);
         }
+        queues = store.queues();
         CompletionStage<Void> handled = CompletableFuture.completedStage(null);
         for (BackendMessageHandler each : handlers) {
             // After a crash, one of the two handlers may go on alone. It finds an entry only by the key of a message

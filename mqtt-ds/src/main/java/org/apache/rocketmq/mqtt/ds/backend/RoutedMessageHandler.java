@@ -119,7 +119,8 @@ record RoutedMessageHandler(
             LOG.warn("topic={} msgId={} is delivered without {}", stored.getTopic(), stored.getMsgId(), fault);
         }
         dispatcher.onRouted(topic);
-        Set<QueueName> lacking = dispatcher.lacking(stored, queue.broker(), false, queues.routedTo(topic));
+        Set<QueueName> lacking =
+                dispatcher.lacking(stored, queue.broker(), false, queue.queues().routedTo(topic));
         return queue.add(name(), stored, message, lacking, again);
     }
 }

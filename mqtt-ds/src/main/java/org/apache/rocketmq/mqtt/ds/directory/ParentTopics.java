@@ -2,8 +2,10 @@
 package org.apache.rocketmq.mqtt.ds.directory;
 
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.topic.TopicValidator;
+import org.apache.rocketmq.mqtt.common.model.LeadingSlash;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.format.CopiedProperties;
@@ -15,8 +17,9 @@ import org.apache.rocketmq.mqtt.ds.format.Namespaces;
  * @param defaultTopic its local name
  * @param reserved local names of the gateway's topics, which devices reach in no namespace
  * @param closed whole names of other topics that they do not reach
+ * @param skipsSlash whether messages are stored now as if they had no {@link LeadingSlash}: see {@code Layout}
  */
-public record ParentTopics(String defaultTopic, Set<String> reserved, Set<String> closed) {
+public record ParentTopics(String defaultTopic, Set<String> reserved, Set<String> closed, BooleanSupplier skipsSlash) {
     private static final int MAX_LENGTH = 127;
     /** Proxies of RocketMQ 5 tell each other about their consumers here. Brokers take it for an ordinary topic. */
     private static final String OF_PROXIES = "DefaultHeartBeatSyncerTopic";
@@ -26,16 +29,29 @@ public record ParentTopics(String defaultTopic, Set<String> reserved, Set<String
         closed = Set.copyOf(closed);
     }
 
+    /** Always skips a leading slash. */
+    public ParentTopics(String defaultTopic, Set<String> reserved, Set<String> closed) {
+        this(defaultTopic, reserved, closed, () -> true);
+    }
+
+    /** The topic for a new message. */
+    public String toStore(TopicName topic) {
+        return LeadingSlash.isIn(topic.value()) && !skipsSlash.getAsBoolean()
+                ? Namespaces.topicIn(Tenant.of(topic), defaultTopic)
+                : of(topic);
+    }
+
     public String of(TopicName topic) {
         return of(topic.value());
     }
 
-    /** For a qualified topic or filter: its local first level, or the default topic if that is not allowed as a name. */
+    /**
+     * For a qualified topic or filter: its local first level, or the default topic if that is not allowed as a name.
+     * Stored messages are in this topic, or in the default topic beside it.
+     */
     public String of(String name) {
         Tenant tenant = Tenant.of(name);
-        String local = Tenant.local(name);
-        int slash = local.indexOf('/');
-        String level = slash < 0 ? local : local.substring(0, slash);
+        String level = LeadingSlash.firstLevel(Tenant.local(name));
         String own = Namespaces.topicIn(tenant, level);
         return isOpen(own, level) ? own : Namespaces.topicIn(tenant, defaultTopic);
     }
@@ -50,15 +66,22 @@ public record ParentTopics(String defaultTopic, Set<String> reserved, Set<String
         return topic.equals(defaultTopic) || reserved.contains(topic) ? Tenant.DEFAULT : Namespaces.tenantOf(topic);
     }
 
-    /** Whether messages of a qualified topic or filter are expected in a RocketMQ topic. Their own one may be missing. */
+    /**
+     * Whether a subscription to a qualified topic or filter has always made the gateways read a RocketMQ topic. Behind
+     * a leading slash, that holds only for the default topic. The answer divides the messages between the two handlers
+     * of a topic. If it changed with an upgrade, the message that one has left to the other could be lost.
+     */
     public boolean mayStore(String topic, String name) {
         String parent = of(name);
-        return topic.equals(parent) || topic.equals(defaultBeside(parent));
+        return (topic.equals(parent) && !LeadingSlash.isIn(name)) || topic.equals(defaultBeside(parent));
     }
 
     /** See {@link CopiedProperties#remove}. */
     public void removeCopiedProperties(MessageExt stored) {
-        CopiedProperties.remove(stored, topic -> mayStore(stored.getTopic(), topic.value()));
+        CopiedProperties.remove(
+                stored,
+                topic -> mayStore(stored.getTopic(), topic.value())
+                        || stored.getTopic().equals(toStore(topic)));
     }
 
     /** Whether a topic can have messages for devices: not if it belongs to RocketMQ or to the gateway. */

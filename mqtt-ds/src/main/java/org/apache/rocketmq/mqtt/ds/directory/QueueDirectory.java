@@ -6,10 +6,12 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.store.RouteCheck;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.LeadingSlash;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -25,8 +27,22 @@ import org.jspecify.annotations.Nullable;
  * Finds the light queues for a message: one for each subscribed filter that matches its topic. Thread-safe.
  *
  * @param hasPrivateP2p whether a message that addresses one client is kept from subscribers
+ * @param skipsSlash whether a topic with a {@link LeadingSlash} addresses a client; turns true when the upgrade ends
  */
-public record QueueDirectory(RouteTable routes, boolean hasPrivateP2p) {
+public record QueueDirectory(RouteTable routes, boolean hasPrivateP2p, BooleanSupplier skipsSlash) {
+
+    /** Always skips a leading slash. */
+    public QueueDirectory(RouteTable routes, boolean hasPrivateP2p) {
+        this(routes, hasPrivateP2p, () -> true);
+    }
+
+    /**
+     * For several questions about one message. If the upgrade ended between them, the message could be in the queues of
+     * both its subscribers and its addressee, or in none. See {@code QueueDirectoryTest#decidesOnceForAMessage}.
+     */
+    public QueueDirectory asOfNow() {
+        return skipsSlash.getAsBoolean() ? this : new QueueDirectory(routes, hasPrivateP2p, () -> false);
+    }
 
     public RouteLookup lookup() {
         return routes;
@@ -46,19 +62,26 @@ public record QueueDirectory(RouteTable routes, boolean hasPrivateP2p) {
 
     /** The queues of all matching subscribed filters, and the direct queue of the client in the topic, if any. */
     public Set<QueueName> queuesFor(TopicName topic) {
-        return withDirectQueue(topic, routedTo(topic));
+        QueueDirectory now = asOfNow();
+        return now.withDirectQueue(topic, now.routedTo(topic));
     }
 
     /** The same, if a message passes a check; otherwise null. */
     public @Nullable Set<QueueName> queuesIfPasses(RouteCheck check, Message message) {
+        QueueDirectory now = asOfNow();
         Set<QueueName> queues = new LinkedHashSet<>();
         Consumer<TopicFilter> found =
-                isPrivate(message.topic()) ? filter -> {} : filter -> queues.add(LmqNames.of(filter));
-        return check.passes(message, found) ? withDirectQueue(message.topic(), queues) : null;
+                now.isPrivate(message.topic()) ? filter -> {} : filter -> queues.add(LmqNames.of(filter));
+        return check.passes(message, found) ? now.withDirectQueue(message.topic(), queues) : null;
+    }
+
+    /** The client whose direct queue gets the messages of a topic. */
+    public @Nullable ClientId addresseeOf(TopicName topic) {
+        return LeadingSlash.addresseeOf(topic, skipsSlash.getAsBoolean());
     }
 
     private boolean isPrivate(TopicName topic) {
-        return hasPrivateP2p && topic.addressee() != null;
+        return hasPrivateP2p && addresseeOf(topic) != null;
     }
 
     private Set<QueueName> withDirectQueue(TopicName topic, Set<QueueName> queues) {
@@ -122,7 +145,7 @@ public record QueueDirectory(RouteTable routes, boolean hasPrivateP2p) {
 
     /** The direct queue of the client in {@code {first}/p2p/{clientId}}; null if there is none or it is not known. */
     public @Nullable QueueName directQueue(TopicName topic) {
-        ClientId client = topic.addressee();
+        ClientId client = addresseeOf(topic);
         return client == null || !routes.hasPeer(client) ? null : LmqNames.ofDirectQueue(client);
     }
 }

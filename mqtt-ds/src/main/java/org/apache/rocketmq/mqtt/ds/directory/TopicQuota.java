@@ -23,7 +23,7 @@ public record TopicQuota(ParentTopics parents, TopicDirectory topics, Quotas quo
         if (publisher == null || !quotas.isCounted(QuotaKind.TOPICS, publisher)) {
             return null;
         }
-        String topic = parents.of(DelayedTopic.targetOf(message.topic()));
+        String topic = parents.toStore(DelayedTopic.targetOf(message.topic()));
         if (!topics.wouldCreate(topic)) {
             return null;
         }

@@ -178,8 +178,9 @@ public final class ReceiptDesk implements Receipts {
 
     /** Of a message to one client, subscribers give no receipts. */
     private boolean hasReceiver(TopicName topic, Set<QueueName> named) {
+        QueueDirectory now = queues.asOfNow();
         return named.stream().anyMatch(queues::isWanted)
-                || (topic.addressee() == null ? !queues.routedTo(topic).isEmpty() : queues.directQueue(topic) != null);
+                || (now.addresseeOf(topic) == null ? !now.routedTo(topic).isEmpty() : now.directQueue(topic) != null);
     }
 
     /** The receipt is added first, so that a crash cannot leave the message without any. */

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.inspect;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,19 +40,25 @@ record RetainedSearch(Cluster cluster, ParentTopics parents, boolean isQueuedByP
     }
 
     CompletionStage<Optional<Message>> find(TopicName topic) {
-        return cluster.openTopics()
-                .queues(parents.of(topic))
-                .thenCompose(queues -> queues.isEmpty()
-                        ? CompletableFuture.completedStage(Optional.empty())
-                        : find(topic, queues.get()));
+        String parent = parents.of(topic);
+        CompletionStage<List<Candidate>> all = CompletableFuture.completedStage(new ArrayList<>());
+        // The default topic has the messages from times when the parent topic was not used.
+        for (String each : new LinkedHashSet<>(List.of(parent, parents.defaultBeside(parent)))) {
+            all = all.thenCompose(found -> cluster.openTopics()
+                    .queues(each)
+                    .thenCompose(queues -> queues.isEmpty()
+                            ? CompletableFuture.completedStage(found)
+                            : find(topic, queues.get(), found)));
+        }
+        return all.thenApply(found -> found.stream().findFirst().map(Candidate::message));
     }
 
-    private CompletionStage<Optional<Message>> find(TopicName topic, TopicQueues queues) {
-        CompletionStage<List<Candidate>> all = CompletableFuture.completedStage(new ArrayList<>());
+    private CompletionStage<List<Candidate>> find(TopicName topic, TopicQueues queues, List<Candidate> earlier) {
+        CompletionStage<List<Candidate>> all = CompletableFuture.completedStage(earlier);
         for (Broker broker : cluster.expected()) { // one that is down may have a later message than the others
             all = all.thenCompose(found -> BrokerQuestion.ask(broker, () -> search(topic, queues, broker, found)));
         }
-        return all.thenApply(found -> found.stream().findFirst().map(Candidate::message));
+        return all;
     }
 
     private CompletionStage<List<Candidate>> search(

@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
@@ -74,6 +75,7 @@ public final class LayoutAgreement implements AutoCloseable {
     /** @param ownTopic one that each broker needs */
     public record Settings(
             BrokerChoice choice,
+            boolean skipsSlash,
             String ownTopic,
             Duration refreshInterval,
             Duration sendTimeout,
@@ -245,9 +247,18 @@ public final class LayoutAgreement implements AutoCloseable {
 
     /** A gateway that lacks a broker could not finish an attempt, and would pause the publishers of all others in vain. */
     private Layout wanted(Layout now) {
-        return brokers.isOnly(now.brokers()) || (attempt == null && !brokers.allAnswer())
-                ? now
-                : new Layout(settings.choice, brokers.wanted(now.brokers()));
+        if (attempt == null && !brokers.allAnswer()) {
+            return now;
+        }
+        boolean skipsSlash = now.skipsSlash() ? settings.skipsSlash : mayBeginToSkipSlash();
+        return brokers.isOnly(now.brokers())
+                ? new Layout(now.choice(), now.brokers(), skipsSlash)
+                : new Layout(settings.choice, brokers.wanted(now.brokers()), skipsSlash);
+    }
+
+    /** Release 2.2.0 looks for such messages only in the default topic: for a repeated message, and in a replay. */
+    private boolean mayBeginToSkipSlash() {
+        return settings.skipsSlash && nodes.allSupport(Feature.FORMAT_7);
     }
 
     /** Returns whether it has tried to write. */
@@ -256,7 +267,7 @@ public final class LayoutAgreement implements AutoCloseable {
             return CompletableFuture.completedStage(false);
         }
         if (!loaded.exists()) {
-            return write(loaded.create(new Layout(settings.choice, brokers.first())));
+            return write(loaded.create(new Layout(settings.choice, brokers.first(), mayBeginToSkipSlash())));
         }
         adopt(loaded);
         long run = run();
@@ -335,9 +346,10 @@ public final class LayoutAgreement implements AutoCloseable {
             changes.increment();
             failedAttempts = 0;
             LOG.info(
-                    "brokers={} by={} are in use, after a pause of {} ms",
+                    "brokers={} by={} skipLeadingSlash={} are in use, after a pause of {} ms",
                     now.brokers(),
                     now.choice().text(),
+                    now.skipsSlash(),
                     millis);
         }
     }

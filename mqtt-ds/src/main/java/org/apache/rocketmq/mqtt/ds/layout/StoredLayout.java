@@ -19,7 +19,7 @@ import org.apache.rocketmq.mqtt.ds.send.Layout;
  * <table>
  *   <caption>Names below {@code layout/}</caption>
  *   <tr><td>{@code step}<td>counts three {@linkplain Phase phases} for each attempt to change the layout
- *   <tr><td>{@code now/by/CHOICE}, {@code now/on/BROKER}<td>the layout; {@code next/} has that of the attempt
+ *   <tr><td>{@code now/by/CHOICE}, {@code now/on/BROKER}, {@code now/skips-slash}<td>the layout; {@code next/} has that of the attempt
  *   <tr><td>{@code cut/STEP/BROKER}<td>a log position
  *   <tr><td>{@code gateway/NAME/run}, {@code step}, {@code by}, {@code on}, {@code progress}<td>a {@link Member}
  * </table>
@@ -36,6 +36,7 @@ record StoredLayout(NavigableMap<String, Long> all) {
     private static final String NEXT = PREFIX + "next/";
     private static final String CUT = PREFIX + "cut/";
     private static final String GATEWAY = PREFIX + "gateway/";
+    private static final String SKIPS_SLASH = "skips-slash";
     private static final long ABSENT = -1;
 
     enum Phase {
@@ -50,14 +51,15 @@ record StoredLayout(NavigableMap<String, Long> all) {
      * What a gateway has stored about itself.
      *
      * @param step the last step that it has finished
-     * @param choice hash of the choice that it wants
+     * @param choice hash of the choice that it wants, and of whether it wants to skip a leading slash
      * @param brokers hash of the brokers that it wants
      * @param progress rises during a hold while it is storing a backlog
      */
     record Member(long run, long step, long choice, long brokers, long progress) {
 
         static Member of(long run, long step, Layout wanted) {
-            return new Member(run, step, hash(wanted.choice().text()), hash(String.join("/", wanted.brokers())), 0);
+            String choice = wanted.choice().text() + (wanted.skipsSlash() ? ' ' + SKIPS_SLASH : "");
+            return new Member(run, step, hash(choice), hash(String.join("/", wanted.brokers())), 0);
         }
 
         Member withProgress(long now) {
@@ -92,7 +94,8 @@ record StoredLayout(NavigableMap<String, Long> all) {
     Layout now() {
         return new Layout(
                 BrokerChoice.ofText(below(NOW + "by/").firstKey()),
-                below(NOW + "on/").keySet());
+                below(NOW + "on/").keySet(),
+                all.containsKey(NOW + SKIPS_SLASH));
     }
 
     /** Those of the finished changes, the oldest first. */
@@ -140,9 +143,11 @@ record StoredLayout(NavigableMap<String, Long> all) {
     Layout agreed(Layout wanted) {
         Member own = Member.of(0, 0, wanted);
         Collection<Member> members = members().values();
+        Layout chosen = members.stream().allMatch(each -> each.choice == own.choice) ? wanted : now();
         return new Layout(
-                (members.stream().allMatch(each -> each.choice == own.choice) ? wanted : now()).choice(),
-                (members.stream().allMatch(each -> each.brokers == own.brokers) ? wanted : now()).brokers());
+                chosen.choice(),
+                (members.stream().allMatch(each -> each.brokers == own.brokers) ? wanted : now()).brokers(),
+                chosen.skipsSlash());
     }
 
     Write create(Layout first) {
@@ -209,6 +214,9 @@ record StoredLayout(NavigableMap<String, Long> all) {
         Map<String, Long> entries = new TreeMap<>();
         entries.put(prefix + "by/" + layout.choice().text(), 1L);
         layout.brokers().forEach(broker -> entries.put(prefix + "on/" + broker, 1L));
+        if (layout.skipsSlash()) {
+            entries.put(prefix + SKIPS_SLASH, 1L);
+        }
         return entries;
     }
 

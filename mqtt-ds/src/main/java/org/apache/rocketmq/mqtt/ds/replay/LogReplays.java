@@ -113,7 +113,7 @@ public final class LogReplays implements Replays, AutoCloseable {
         if (!reserve(tenant)) {
             return null;
         }
-        String parent = context.parents.of(topics.value());
+        String parent = TopicHistory.parentOf(topics, context.parents);
         Predicate<TopicName> isWanted = topic -> topics.matches(topic)
                 && (!hasPrivateP2p || topic.addressee() == null || reader.equals(topic.addressee()));
         CompletableFuture<TopicReplay> opened = CompletableFuture.supplyAsync(
@@ -188,7 +188,11 @@ public final class LogReplays implements Replays, AutoCloseable {
      */
     private CompletionStage<Optional<MessageExt>> search(Broker broker, long position) {
         Cluster cluster = context.cluster;
-        return CompletableFuture.supplyAsync(() -> withDefaults(histories.keySet()), thread)
+        return CompletableFuture.supplyAsync(
+                        () -> withDefaults(histories.keySet().stream()
+                                .filter(each -> !TopicHistory.isAll(each))
+                                .toList()),
+                        thread)
                 .thenCompose(running -> running.isEmpty()
                         ? CompletableFuture.completedStage(Optional.<MessageExt>empty())
                         : cluster.calls().searchAt(broker, position, running))

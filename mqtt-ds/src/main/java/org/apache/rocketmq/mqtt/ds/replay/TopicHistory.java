@@ -8,18 +8,26 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.model.LeadingSlash;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The consume queues that have the messages of one first level, and their tails. The default topic belongs to them: it has
- * the messages from times when the parent topic was missing. Lives while it has replays.
+ * the messages from times when the parent topic was missing. For a filter such as {@code /#}, they are the queues of all
+ * open topics of a namespace. Lives while it has replays.
  */
 final class TopicHistory {
     private static final Logger LOG = LoggerFactory.getLogger(TopicHistory.class);
@@ -27,6 +35,8 @@ final class TopicHistory {
 
     /** The first message creates the topic, and a broker that returns brings its queues. */
     private static final long WHILE_MISSING_MILLIS = 1_000;
+
+    private static final String ALL = "*";
 
     private final ReplayContext context;
     private final String parent;
@@ -38,6 +48,17 @@ final class TopicHistory {
     private final Set<TopicReplay> replays = new LinkedHashSet<>();
     private Set<QueueAddress> listed = Set.of();
     private long refreshes;
+
+    /** The {@code parent} for the replays of a filter. */
+    static String parentOf(TopicFilter filter, ParentTopics parents) {
+        return LeadingSlash.hasAnyFirstLevel(filter)
+                ? Namespaces.topicIn(Tenant.of(filter), ALL)
+                : parents.of(filter.value());
+    }
+
+    static boolean isAll(String parent) {
+        return parent.endsWith(ALL);
+    }
 
     TopicHistory(ReplayContext context, String parent) {
         this.context = context;
@@ -59,7 +80,7 @@ final class TopicHistory {
     private void refresh() {
         long refresh = ++refreshes;
         List<TopicReplay> waiting = List.copyOf(replays);
-        CompletionStage<List<QueueAddress>> own = readable(parent);
+        CompletionStage<List<QueueAddress>> own = isAll(parent) ? readableInNamespace() : readable(parent);
         CompletionStage<?> _ = own.thenCombine(
                         readable(context.parents.defaultBeside(parent)),
                         (some, more) -> Stream.concat(some.stream(), more.stream())
@@ -77,7 +98,8 @@ final class TopicHistory {
                                     && context.cluster.expected().stream().allMatch(Broker::isListed)
                                     && context.cluster.away().isEmpty()
                                     && found.stream()
-                                            .anyMatch(each -> each.topic().equals(parent));
+                                            .anyMatch(each -> isAll(parent)
+                                                    || each.topic().equals(parent));
                             context.after(isKnown ? REFRESH_MILLIS : WHILE_MISSING_MILLIS, () -> {
                                 if (refresh == refreshes && !replays.isEmpty()) {
                                     refresh();
@@ -85,6 +107,24 @@ final class TopicHistory {
                             });
                         },
                         context.thread);
+    }
+
+    /** The pulls of a compaction topic show no positions in the commit log. */
+    private CompletionStage<List<QueueAddress>> readableInNamespace() {
+        Tenant tenant = context.parents.tenantOf(parent);
+        return context.cluster.openTopics().list().thenCompose(open -> {
+            List<CompletableFuture<List<QueueAddress>>> found = open.stream()
+                    .filter(topic -> context.parents.isOpen(topic)
+                            && context.parents.tenantOf(topic).equals(tenant))
+                    .sorted()
+                    .map(topic -> readable(topic).toCompletableFuture())
+                    .toList();
+            return Stages.all(found)
+                    .thenApply(done -> found.stream()
+                            .flatMap(each -> each.join().stream())
+                            .filter(queue -> !context.cluster.routes().isCompacted(queue.topic()))
+                            .toList());
+        });
     }
 
     private CompletionStage<List<QueueAddress>> readable(String topic) {

@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.LeadingSlash;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -77,21 +78,28 @@ public record BrokerChoice(By by, int deviceLevel, Map<String, Integer> deviceLe
         return text.toString();
     }
 
-    /** The hash that selects the broker; the same on every gateway. Levels are those of the local name. */
-    public int hashOf(TopicName topic, @Nullable ClientId publisher) {
+    /**
+     * The hash that selects the broker; the same on every gateway. Levels are those of the local name, as MQTT counts
+     * them. So {@code /a/1} and {@code /b/1} have the same first level, and keep their common order.
+     *
+     * @param skipsSlash see {@link Layout#skipsSlash}
+     */
+    public int hashOf(TopicName topic, @Nullable ClientId publisher, boolean skipsSlash) {
         return switch (by) {
             case FIRST_LEVEL ->
                 Tenant.of(topic).qualify(Tenant.local(topic).firstLevel()).hashCode();
             case PUBLISHER -> (publisher == null ? topic.value() : publisher.value()).hashCode();
             case TOPIC -> topic.value().hashCode();
             case DEVICE ->
-                Tenant.of(topic).qualify(deviceOf(Tenant.local(topic))).hashCode();
+                Tenant.of(topic)
+                        .qualify(deviceOf(Tenant.local(topic), skipsSlash))
+                        .hashCode();
         };
     }
 
     /** The first level if the topic names no device. It is left out otherwise, so that a device has one broker. */
-    private String deviceOf(TopicName topic) {
-        ClientId addressee = topic.addressee();
+    private String deviceOf(TopicName topic, boolean skipsSlash) {
+        ClientId addressee = LeadingSlash.addresseeOf(topic, skipsSlash);
         if (addressee != null) {
             return addressee.value();
         }

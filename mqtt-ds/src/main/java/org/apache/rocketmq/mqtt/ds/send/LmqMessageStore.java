@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.internal.store.RouteCheck;
 import org.apache.rocketmq.mqtt.common.internal.store.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.LeadingSlash;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -99,6 +100,7 @@ public final class LmqMessageStore implements MessageStore {
                 : null;
         SendContext context = new SendContext(
                 loops,
+                parents,
                 directories.topics(),
                 cluster.calls(),
                 new BatchSender(
@@ -162,6 +164,11 @@ public final class LmqMessageStore implements MessageStore {
 
     public OrphanedBursts orphanedBursts(Bookmarks bookmarks) {
         return orphans.apply(bookmarks);
+    }
+
+    /** The layout for new messages. */
+    public Layout layout() {
+        return senders.context().layout();
     }
 
     /** For changes of the layout. */
@@ -260,7 +267,7 @@ public final class LmqMessageStore implements MessageStore {
 
     private Publication route(
             Message message, Set<QueueName> targets, @Nullable Once deduplication, @Nullable PublishHistory history) {
-        return prepare(parents.of(message.topic()), message, targets, deduplication, history);
+        return prepare(parents.toStore(message.topic()), message, targets, deduplication, history);
     }
 
     private CompletionStage<Void> storeRouted(Publication publication) {
@@ -441,12 +448,28 @@ public final class LmqMessageStore implements MessageStore {
         CompletionStage<Void> stored = withMemory(publication, () -> {
             senders.arrivals().onSend(publication.queues(), publication.done());
             senders.context().barrier().enter(publication.message().publisher(), publication.done(), () -> {
-                if (followsMessages(publication) || !wills.takeIfWill(publication)) {
-                    storeInOrder(publication);
+                Publication due = inPresentLayout(publication);
+                if (followsMessages(due) || !wills.takeIfWill(due)) {
+                    storeInOrder(due);
                 }
             });
         });
         return id == null ? stored : stored.thenRun(() -> tracer.add(TraceStep.ofStored(publication.message(), id)));
+    }
+
+    /**
+     * A message with a leading slash has got the default topic, and was then held for the change that gives it its own.
+     * In the default topic, it could be behind the cut at another broker than its successors, which could overtake it.
+     * See {@code LeadingSlashStoriesTest#theOrderOutlastsTheEndOfAnUpgrade}.
+     */
+    private Publication inPresentLayout(Publication publication) {
+        TopicName topic = publication.message().topic();
+        String parent = publication.original().sender().parent();
+        if (!LeadingSlash.isIn(topic.value()) || settings.isDispatchTopic(parent)) {
+            return publication;
+        }
+        String now = parents.toStore(topic);
+        return now.equals(parent) ? publication : publication.under(now);
     }
 
     /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -37,6 +38,18 @@ record Publication(
 
     Send original() {
         return sends.get(0);
+    }
+
+    /** The same message for another parent topic. To be called before it is given to a sender. */
+    Publication under(String parent) {
+        Send old = original();
+        SenderKey sender = new SenderKey(parent, old.sender.topic(), old.sender.publisher(), old.sender.use());
+        if (sender.use().choosesQueue()) {
+            old.outgoing.keep(sender);
+        }
+        List<Send> all = new ArrayList<>(sends);
+        all.set(0, new Send(sender, old.outgoing, old.queues));
+        return new Publication(message, all, deduplication, history, done);
     }
 
     boolean hasCopies() {

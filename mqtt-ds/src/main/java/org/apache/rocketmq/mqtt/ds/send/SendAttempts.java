@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.ds.broker.SendResult;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.Again;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Recipients;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Search;
@@ -319,8 +320,12 @@ record SendAttempts(SenderKey key, SendContext context) {
     private CompletionStage<Optional<Stored>> findInBothTopics(
             TopicQueues queues, QueueAddress home, Map<Broker, Optional<QueueAddress>> brokers, String sought) {
         CompletionStage<Optional<Stored>> here = findIn(home.topic(), queues, brokers, sought);
+        ParentTopics parents = context.parents();
+        // The earlier attempt may have skipped a leading slash, although this one does not.
+        String parent =
+                key.parent().equals(parents.defaultBeside(key.parent())) ? parents.of(key.topic()) : key.parent();
         CompletionStage<Optional<Stored>> elsewhere = context.topics()
-                .otherPlace(key.parent(), home.topic())
+                .otherPlace(parent, home.topic())
                 .thenCompose(other -> other.isEmpty()
                         ? CompletableFuture.completedStage(Optional.empty())
                         : findIn(other.get().topic(), other.get().queues(), brokers, sought));
@@ -366,7 +371,7 @@ record SendAttempts(SenderKey key, SendContext context) {
     }
 
     private int brokerHash() {
-        return context.layout().choice().hashOf(key.topic(), key.publisher());
+        return context.layout().hashOf(key.topic(), key.publisher());
     }
 
     /** Selects the queue at a broker. */

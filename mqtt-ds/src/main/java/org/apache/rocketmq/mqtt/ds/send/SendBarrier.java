@@ -51,7 +51,7 @@ final class SendBarrier implements LayoutSwitch {
 
     /** Until the first {@link #release}, the routes decide. */
     SendBarrier(BrokerChoice choice, Supplier<OwnerLoop> loopOfCaller) {
-        this.layout = new Layout(choice, Set.of());
+        this.layout = new Layout(choice, Set.of(), false);
         this.loopOfCaller = loopOfCaller;
     }
 

@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.bucket.QueuePlacement;
+import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Recipients;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Shared by all {@link OrderedSender}s. {@code replication} is null if messages are acknowledged without a slave. */
 record SendContext(
         SendLoops loops,
+        ParentTopics parents,
         TopicDirectory topics,
         BrokerCalls calls,
         BatchSender batches,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.junit.jupiter.api.Test;
 
 final class ParentTopicsTest {
@@ -25,13 +26,35 @@ final class ParentTopicsTest {
     }
 
     @Test
+    void oneLeadingSlashDoesNotCount() {
+        assertThat(List.of("/a", "/a/", "/a/b", "/a/#", "/a/p2p/car"))
+                .allSatisfy(name -> assertThat(parents.of(name)).isEqualTo("a"));
+        assertThat(parents.of("/p2pool/1")).isEqualTo("p2pool");
+        assertThat(parents.of(new Tenant("acme").qualify("/a/b"))).isEqualTo("acme%a");
+        assertThat(List.of("/", "//a", "/p2p", "/p2p/car", "/+/a", "/#", "/$SYS/a", "/MQTT_DISPATCH/a", "/TBW102"))
+                .allSatisfy(name -> assertThat(parents.of(name)).isEqualTo("MQTT_DEFAULT"));
+    }
+
+    @Test
+    void whileTheSlashCountsOnlyNewMessagesGoToTheDefaultTopic() {
+        ParentTopics before = new ParentTopics("MQTT_DEFAULT", Set.of(), Set.of(), () -> false);
+        TopicName topic = new TopicName("/a/b");
+
+        assertThat(parents.toStore(topic)).isEqualTo("a");
+        assertThat(before.toStore(topic)).isEqualTo("MQTT_DEFAULT");
+        assertThat(before.toStore(new Tenant("acme").qualify(topic))).isEqualTo("acme%MQTT_DEFAULT");
+        assertThat(before.toStore(new TopicName("a/b"))).isEqualTo("a");
+        assertThat(before.of(topic)).isEqualTo("a");
+    }
+
+    @Test
     void aTenantHasItsOwnNamespace() {
         ParentTopics closing =
                 new ParentTopics("MQTT_DEFAULT", Set.of("MQTT_DISPATCH"), Set.of("orders", "acme%archive"));
         Tenant acme = new Tenant("acme");
 
         assertThat(closing.of(acme.qualify("orders/1"))).isEqualTo("acme%orders");
-        assertThat(List.of("archive", "MQTT_DISPATCH", "$SYS/a", "/a", "beta%demo", "x".repeat(123)))
+        assertThat(List.of("archive", "MQTT_DISPATCH", "$SYS/a", "//a", "beta%demo", "x".repeat(123)))
                 .allSatisfy(topic -> assertThat(closing.of(acme.qualify(topic))).isEqualTo("acme%MQTT_DEFAULT"));
         assertThat(closing.of("archive/1")).isEqualTo("archive");
         assertThat(closing.of("acme%demo/1")).isEqualTo("MQTT_DEFAULT");

@@ -3,8 +3,10 @@ package org.apache.rocketmq.mqtt.ds.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
@@ -19,6 +21,12 @@ final class QueueDirectoryTest {
         assertThat(addressee("first/p2p/device")).isEqualTo(new ClientId("device"));
         assertThat(addressee("first/p2p/dev/1")).isEqualTo(new ClientId("dev/1"));
         assertThat(addressee("/p2p/device")).isEqualTo(new ClientId("device"));
+        assertThat(addressee("/p2p/p2p/1")).isEqualTo(new ClientId("p2p/1"));
+        assertThat(addressee("/first/p2p/device")).isEqualTo(new ClientId("device"));
+        assertThat(addressee("//first/p2p/device")).isNull();
+        assertThat(addressee("//p2p/device")).isNull();
+        Tenant acme = new Tenant("acme");
+        assertThat(addressee(acme.qualify("/first/p2p/device"))).isEqualTo(acme.qualify(new ClientId("device")));
     }
 
     @Test
@@ -40,6 +48,22 @@ final class QueueDirectoryTest {
         assertThat(new QueueDirectory(routes, true).queuesFor(addressed)).isEmpty();
         assertThat(new QueueDirectory(routes, true).queuesFor(new TopicName("first/p2p")))
                 .containsExactly(LmqNames.of(all));
+    }
+
+    /** The upgrade ends right after the first question. */
+    @Test
+    void decidesOnceForAMessage() {
+        InMemoryRoutes routes = new InMemoryRoutes();
+        ClientId device = new ClientId("device");
+        TopicFilter all = new TopicFilter("/first/#");
+        routes.add(all).toCompletableFuture().join();
+        routes.addPeer(device);
+        AtomicBoolean isUpgraded = new AtomicBoolean();
+        QueueDirectory queues = new QueueDirectory(routes, true, () -> isUpgraded.getAndSet(true));
+        TopicName addressed = new TopicName("/first/p2p/device");
+
+        assertThat(queues.queuesFor(addressed)).containsExactly(LmqNames.of(all));
+        assertThat(queues.queuesFor(addressed)).containsExactly(LmqNames.ofDirectQueue(device));
     }
 
     @Test

@@ -177,6 +177,7 @@ final class LayoutAgreementTest {
             CompletionStage<Void> _ = new LayoutAgreement(
                             new LayoutAgreement.Settings(
                                     BrokerChoice.FIRST_LEVEL,
+                                    true,
                                     "own",
                                     Duration.ofSeconds(1),
                                     Duration.ofMillis(sendTimeoutMillis),

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 
 final class StoredLayoutTest {
 
-    private static final Layout FIRST = new Layout(BrokerChoice.FIRST_LEVEL, Set.of("a"));
+    private static final Layout FIRST = new Layout(BrokerChoice.FIRST_LEVEL, Set.of("a"), false);
     private static final Layout NEXT =
-            new Layout(BrokerChoice.byDevice(List.of("3", "sp:B:4")).orElseThrow(), Set.of("a", "b"));
+            new Layout(BrokerChoice.byDevice(List.of("3", "sp:B:4")).orElseThrow(), Set.of("a", "b"), true);
 
     private final NavigableMap<String, Long> bookmarks = new TreeMap<>();
 
@@ -48,6 +48,7 @@ final class StoredLayoutTest {
                         "layout/now/by/DEVICE/3/sp:B:4",
                         "layout/now/on/a",
                         "layout/now/on/b",
+                        "layout/now/skips-slash",
                         "layout/cut/0/a",
                         "layout/cut/0/b");
     }
@@ -83,9 +84,9 @@ final class StoredLayoutTest {
     @Test
     void gatewaysThatDifferInTheirChoiceStillChangeTheirBrokers() {
         save(load().put("one", Member.of(1, 0, NEXT)));
-        save(load().put("two", Member.of(2, 0, new Layout(FIRST.choice(), NEXT.brokers()))));
+        save(load().put("two", Member.of(2, 0, new Layout(FIRST.choice(), NEXT.brokers(), false))));
 
-        assertThat(load().agreed(NEXT)).isEqualTo(new Layout(FIRST.choice(), NEXT.brokers()));
+        assertThat(load().agreed(NEXT)).isEqualTo(new Layout(FIRST.choice(), NEXT.brokers(), false));
     }
 
     @Test

@@ -28,6 +28,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
+import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Recipients;
@@ -123,6 +124,7 @@ final class OrderedSenderTest {
         BrokerCalls calls = Brokers.silent();
         return new SendContext(
                 loops,
+                new ParentTopics("default", Set.of(), Set.of()),
                 new TopicDirectory(cluster, TestSettings.topicRules(false), "default", Set.of(), meters),
                 calls,
                 new BatchSender(calls.sends(), loops, 1_000),

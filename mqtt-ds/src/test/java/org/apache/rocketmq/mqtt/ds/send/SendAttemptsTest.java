@@ -44,6 +44,7 @@ import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
+import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
@@ -342,6 +343,7 @@ final class SendAttemptsTest {
                 new SenderKey(parent, new TopicName(parent + "/1"), new ClientId("pump")),
                 new SendContext(
                         loops,
+                        new ParentTopics("default", Set.of(), Set.of()),
                         topics,
                         calls,
                         new BatchSender(calls.sends(), loops, never),

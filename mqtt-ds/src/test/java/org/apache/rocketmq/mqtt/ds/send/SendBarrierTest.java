@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 final class SendBarrierTest {
 
-    private static final Layout NEXT = new Layout(BrokerChoice.TOPIC, Set.of("broker-a"));
+    private static final Layout NEXT = new Layout(BrokerChoice.TOPIC, Set.of("broker-a"), false);
     private static final ClientId PUMP = new ClientId("pump");
     private static final ClientId VALVE = new ClientId("valve");
 

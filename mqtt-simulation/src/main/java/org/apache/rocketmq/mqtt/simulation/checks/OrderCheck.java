@@ -76,7 +76,8 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
 
         String[] levels = message.topic.split("/", -1);
         Set<String> brokerBy = limits.brokers() > 1 ? limits.brokerBy() : Set.of();
-        return (isOfService || brokerBy.contains("firstLevel") ? levels[0] : "")
-                + (brokerBy.contains("device") ? "/" + levels[message.isPrivate() ? 2 : 1] : "");
+        return (isOfService ? message.parent() : "")
+                + (brokerBy.contains("firstLevel") ? "/" + levels[0] : "")
+                + (brokerBy.contains("device") ? "/" + levels[message.isPrivate() ? levels.length - 1 : 1] : "");
     }
 }

@@ -45,6 +45,10 @@ public final class Clients {
             if (address == 0 && history().messages.stream().anyMatch(message -> message.retain)) {
                 perform(new Action.Subscribe(probe, "+/+/+", 1, List.of())); // shows what is retained in the end
             }
+            if (address == 0
+                    && history().messages.stream().anyMatch(each -> each.retain && each.topic.startsWith("/"))) {
+                perform(new Action.Subscribe(probe, "/+/+/+", 1, List.of()));
+            }
         }
     }
 

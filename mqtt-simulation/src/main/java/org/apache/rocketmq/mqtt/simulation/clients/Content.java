@@ -35,7 +35,9 @@ public record Content(List<String> topics, int qos, Option option, int amount) {
         /** It also names the queue of the filter that has {@code +} for the first level of the topic. */
         NAMED_QUEUES,
         /** Like {@link #NAMED_QUEUE}, but it also names the queue of {@link #OTHER_FILTER}. */
-        NAMED_OTHER_QUEUE
+        NAMED_OTHER_QUEUE,
+        /** A service sends it to {@code MQTT_DEFAULT}. */
+        IN_DEFAULT_TOPIC
     }
 
     public static Content of(String topic, int qos) {

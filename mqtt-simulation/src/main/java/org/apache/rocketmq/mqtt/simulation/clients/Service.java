@@ -61,10 +61,9 @@ final class Service {
         }
         message.sent = environment.now();
         environment.process().world().note("service sends m" + message.number + "; " + message.topic);
+        String parent = content.option() == Content.Option.IN_DEFAULT_TOPIC ? "MQTT_DEFAULT" : message.parent();
         return backend.send(
-                        !named.isEmpty() && content.amount() > 0
-                                ? "b"
-                                : message.topic.substring(0, message.topic.indexOf('/')),
+                        !named.isEmpty() && content.amount() > 0 ? "b" : parent,
                         properties,
                         message.empty ? new byte[1] : message.payload())
                 .handle((result, failure) -> message.acknowledged = failure == null ? environment.now() : NEVER);

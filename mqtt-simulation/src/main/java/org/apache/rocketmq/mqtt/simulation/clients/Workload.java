@@ -29,6 +29,7 @@ public final class Workload {
     private static final int QUIET_MILLIS = 345_000;
 
     private final RandomGenerator random;
+    private final Slashes slashes;
     private final List<Profile> devices = new ArrayList<>();
     private final List<Action.Subscribe> subscriptions = new ArrayList<>();
     /** Clients of groups, queues and replays. They have one filter, because MQTT 3.1.1 does not tell deliveries apart. */
@@ -37,8 +38,9 @@ public final class Workload {
     private final List<Supplier<Action>> features = new ArrayList<>();
     private int newNames;
 
-    public Workload(RandomGenerator random) {
+    public Workload(RandomGenerator random, Slashes slashes) {
         this.random = random;
+        this.slashes = slashes;
         int count = random.nextInt(4, 7);
         for (int i = 0; i < count; i++) {
             devices.add(profile("d" + i, i));
@@ -70,7 +72,7 @@ public final class Workload {
         if (oneIn(6)) {
             members.add(new Action.Subscribe(
                     profile("r0", random.nextInt(4)),
-                    "$s/earliest/" + pick(List.of("a/x/+", "a/y/#", "b/#")),
+                    "$s/earliest/" + slashes.ofReplay(pick(List.of("a/x/+", "a/y/#", "b/#"))),
                     random.nextInt(1, 3),
                     List.of()));
         }
@@ -113,7 +115,7 @@ public final class Workload {
     }
 
     private Action commands() {
-        return new Action.Send(new Content(topics(3), random.nextInt(1, 3), Option.NONE, 0));
+        return slashes.send(new Content(topics(3), random.nextInt(1, 3), Option.NONE, 0));
     }
 
     /** For the subscribers of the {@link #steps} that were drawn before. */
@@ -143,7 +145,7 @@ public final class Workload {
     }
 
     private void addGroup() {
-        String filter = (oneIn(3) ? "$oshare/g/" : "$share/g/") + pick(List.of("a/#", "a/x/+", "+/x/0"));
+        String filter = (oneIn(3) ? "$oshare/g/" : "$share/g/") + slashes.of(pick(List.of("a/#", "a/x/+", "+/x/0")));
         int qos = random.nextInt(1, 3);
         for (int i = random.nextInt(3); i >= 0; i--) {
             members.add(new Action.Subscribe(profile("w" + i, random.nextInt(4)), filter, qos, List.of()));
@@ -165,7 +167,7 @@ public final class Workload {
     }
 
     private Action publish() {
-        return new Action.Publish(pick(devices), Content.of(pick(TOPICS), qos()));
+        return new Action.Publish(pick(devices), Content.of(slashes.of(pick(TOPICS)), qos()));
     }
 
     private Action burst() {
@@ -188,7 +190,7 @@ public final class Workload {
     }
 
     private Action subscribeOf(Profile device) {
-        Action.Subscribe subscribe = new Action.Subscribe(device, pick(FILTERS), qos(), List.of());
+        Action.Subscribe subscribe = new Action.Subscribe(device, slashes.of(pick(FILTERS)), qos(), List.of());
         subscriptions.add(subscribe);
         return subscribe;
     }
@@ -211,13 +213,13 @@ public final class Workload {
 
     /** A filter that has no route yet, and messages from several gateways as soon as it is granted. */
     private Action newFilter() {
-        String prefix = pick(List.of("a/n", "b/n")) + newNames++;
+        String prefix = slashes.of(pick(List.of("a/n", "b/n"))) + newNames++;
         List<Action> then = new ArrayList<>();
         for (Profile device : devices.subList(0, 3)) {
             then.add(new Action.Publish(device, Content.of(prefix + "/0", oneIn(4) ? 2 : 1)));
         }
         if (oneIn(3)) {
-            then.add(new Action.Send(Content.of(prefix + "/0", 1)));
+            then.add(slashes.send(Content.of(prefix + "/0", 1)));
         }
         return new Action.Subscribe(
                 pick(devices), prefix + pick(List.of("/+", "/#", "/0")), random.nextInt(1, 3), then);
@@ -228,7 +230,7 @@ public final class Workload {
     }
 
     private Action pipelineOf(Profile device) {
-        String prefix = "a/n" + newNames++;
+        String prefix = slashes.of("a/n") + newNames++;
         String filter = prefix + pick(List.of("/+", "/0"));
         List<String> topic = List.of(prefix + "/0");
         Supplier<Action> publish = () -> new Action.Publish(device, new Content(topic, qos(), Option.NONE, 0));
@@ -294,7 +296,7 @@ public final class Workload {
     private Action retain() {
         Content content =
                 new Content(topics(1), random.nextInt(1, 3), oneIn(5) ? Option.CLEAR_RETAINED : Option.RETAIN, 0);
-        Action publish = oneIn(3) ? new Action.Send(content) : new Action.Publish(pick(devices), content);
+        Action publish = oneIn(3) ? slashes.send(content) : new Action.Publish(pick(devices), content);
         return oneIn(3) ? new Action.Together(List.of(publish, subscribe())) : publish;
     }
 
@@ -316,12 +318,16 @@ public final class Workload {
         boolean service = random.nextBoolean();
         Option option = (service || sender.isMqtt5()) && random.nextBoolean() ? Option.RECEIPT : Option.NONE;
         Content content = new Content(
-                List.of("a/p2p/" + (oneIn(4) ? "unknown" : pick(devices).name())), 1, option, 0);
+                List.of(slashes.ofPrivate("a/p2p/")
+                        + (oneIn(4) ? "unknown" : pick(devices).name())),
+                1,
+                option,
+                0);
         return service ? new Action.Send(content) : new Action.Publish(sender, content);
     }
 
     private Action send() {
-        return new Action.Send(new Content(topics(random.nextInt(1, oneIn(2) ? 4 : 16)), qos(), Option.NONE, 0));
+        return slashes.send(new Content(topics(random.nextInt(1, oneIn(2) ? 4 : 16)), qos(), Option.NONE, 0));
     }
 
     private Profile anyClient() {
@@ -329,7 +335,7 @@ public final class Workload {
     }
 
     private List<String> topics(int count) {
-        return IntStream.range(0, count).mapToObj(i -> pick(TOPICS)).toList();
+        return IntStream.range(0, count).mapToObj(i -> slashes.of(pick(TOPICS))).toList();
     }
 
     private int qos() {

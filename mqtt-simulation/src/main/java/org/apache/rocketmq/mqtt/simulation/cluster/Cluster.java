@@ -61,6 +61,7 @@ public final class Cluster {
     private final List<MetaGroup> groups = new ArrayList<>();
     private final List<Consumer<MetaGroup>> groupListeners = new ArrayList<>();
     private final Map<Machine, Integer> groupsOfProcess = new HashMap<>();
+    private Variant inFiles;
     private ClusterKeys keys;
     private final List<Service<GatewayParts>> gateways = new ArrayList<>();
     private final List<Settings> settings = new ArrayList<>();
@@ -77,6 +78,7 @@ public final class Cluster {
         this.world = world;
         mostRoutes = variant.mostRoutes();
         this.variant = variant;
+        inFiles = variant;
         keys = new ClusterKeys(variant);
         earlier = new EarlierYears(variant, world.startMillis());
         network = new SimNetwork(world);
@@ -90,7 +92,12 @@ public final class Cluster {
                     brokerName(i), setup, earlier.ofBroker(i), machines(brokerName(i), 3 + i, setup.servers()));
         }
         rocketMq.createTopic("a", TOPIC_QUEUES);
-        rocketMq.createTopic("b", TOPIC_QUEUES);
+        String onlyBroker = variant.keys().get(Variant.ONLY_BROKER_OF_B);
+        if (onlyBroker == null) {
+            rocketMq.createTopic("b", TOPIC_QUEUES);
+        } else {
+            rocketMq.brokers().get(Integer.parseInt(onlyBroker)).createTopic("b", TOPIC_QUEUES);
+        }
         members = hasNodes() ? machines("gateway", 1, gatewayCount) : machines("member", 2, MEMBERS);
         metadata = new MetaGroup(world, network, members, keys.ofMembers(), Homes.ROOT, earlier.ofRoot());
         groups.add(metadata);
@@ -143,7 +150,17 @@ public final class Cluster {
 
     /** Each gateway has the other value of {@code brokerBy} from its next start on. */
     public void switchBrokerBy() {
-        keys = new ClusterKeys(variant.with("brokerBy", variant.brokerBy().equals("device") ? "firstLevel" : "device"));
+        setKey("brokerBy", variant.brokerBy().equals("device") ? "firstLevel" : "device");
+    }
+
+    /** Each gateway offers the newest format from its next start on. */
+    public void endUpgrade() {
+        setKey(Variant.COMPATIBLE_WITH, "none");
+    }
+
+    private void setKey(String key, String value) {
+        inFiles = inFiles.with(key, value);
+        keys = new ClusterKeys(inFiles);
         writeSettings();
     }
 

@@ -30,7 +30,12 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
     /** Not a key of the product: a {@link Topology}. */
     public static final String TOPOLOGY = "topology";
 
-    static final Set<String> OWN_KEYS = Set.of(MOST_ROUTES, FURTHER_GROUPS, TOPOLOGY);
+    /** Not a key of the product: the index of the broker that has the topic {@code b}, if not all have it. */
+    public static final String ONLY_BROKER_OF_B = "onlyBrokerOfB";
+
+    static final Set<String> OWN_KEYS = Set.of(MOST_ROUTES, FURTHER_GROUPS, TOPOLOGY, ONLY_BROKER_OF_B);
+
+    public static final String COMPATIBLE_WITH = "compatibleWith";
 
     public static final String MOST_NAMES = "maxRocksDbLightQueues";
 
@@ -61,7 +66,7 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
         if (keys.containsKey("retryIntervalSeconds")) {
             sometimes(random, 50, keys, "maxRetryTime", "1");
         }
-        sometimes(random, 10, keys, "compatibleWith", "6");
+        sometimes(random, 10, keys, COMPATIBLE_WITH, "6");
         sometimes(random, 35, keys, MOST_ROUTES, "0", "2", "8"); // summaries, at once or during the run
         sometimes(random, 50, keys, "brokerBy", "device");
         sometimes(random, 30, keys, "refreshIntervalMs", "1000"); // changes of brokers take effect under the load

@@ -223,8 +223,13 @@ public final class FaultChoice {
         if (variant.brokers().size() == 1 || kind == 2) {
             return List.of(new LayoutChange(at, LayoutChange.How.ADD_BROKER, noticed));
         }
+        return withRollingRestart(at, LayoutChange.How.SWITCH_BROKER_BY);
+    }
+
+    /** A change of the files, and a restart of one gateway after another. */
+    public List<Fault> withRollingRestart(Duration at, LayoutChange.How change) {
         List<Fault> steps = new ArrayList<>();
-        steps.add(new LayoutChange(at, LayoutChange.How.SWITCH_BROKER_BY, Duration.ofSeconds(15)));
+        steps.add(new LayoutChange(at, change, Duration.ofSeconds(15)));
         for (int i = 0; i < variant.topology().size; i++) {
             steps.add(new ServerFault(
                     at.plusSeconds(1 + 4L * i), gateway(i), ServerFault.How.STOP, Duration.ofMillis(200)));

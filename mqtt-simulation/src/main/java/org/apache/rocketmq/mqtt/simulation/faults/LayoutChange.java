@@ -15,15 +15,17 @@ public record LayoutChange(Duration at, How how, Duration lasts) implements Faul
     public enum How {
         ADD_BROKER,
         /** Takes effect when all gateways have restarted. */
-        SWITCH_BROKER_BY
+        SWITCH_BROKER_BY,
+        /** Removes {@code compatibleWith}. Takes effect when all gateways have restarted. */
+        END_UPGRADE
     }
 
     @Override
     public void inject(Cluster cluster, FaultLog log) {
-        if (how == How.ADD_BROKER) {
-            cluster.addBroker();
-        } else {
-            cluster.switchBrokerBy();
+        switch (how) {
+            case ADD_BROKER -> cluster.addBroker();
+            case SWITCH_BROKER_BY -> cluster.switchBrokerBy();
+            case END_UPGRADE -> cluster.endUpgrade();
         }
         log.add(Disturbance.Kind.LAYOUT_CHANGED, Disturbance.ANY, Disturbance.ANY, lasts);
     }
@@ -35,6 +37,10 @@ public record LayoutChange(Duration at, How how, Duration lasts) implements Faul
 
     @Override
     public String toString() {
-        return how == How.ADD_BROKER ? "a broker is added" : "the files get the other brokerBy";
+        return switch (how) {
+            case ADD_BROKER -> "a broker is added";
+            case SWITCH_BROKER_BY -> "the files get the other brokerBy";
+            case END_UPGRADE -> "the files lose compatibleWith";
+        };
     }
 }

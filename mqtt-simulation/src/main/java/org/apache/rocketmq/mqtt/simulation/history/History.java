@@ -173,7 +173,7 @@ public final class History {
     }
     /** The gateway's own topics have further copies, which consumers do not read. */
     private Optional<Message> original(String topic, byte[] body) {
-        return find(body).filter(message -> message.topic.startsWith(topic + "/") || topic.equals("MQTT_DEFAULT"));
+        return find(body).filter(message -> message.parent().equals(topic) || topic.equals("MQTT_DEFAULT"));
     }
 
     public void destroyed(byte[] body) {

@@ -125,6 +125,11 @@ public final class Message {
         return topic.contains("/p2p/");
     }
 
+    /** The RocketMQ topic that its topic names. */
+    public String parent() {
+        return topic.split("/", -1)[topic.startsWith("/") ? 1 : 0];
+    }
+
     public int copies() {
         return stored.size() - lostCopies;
     }

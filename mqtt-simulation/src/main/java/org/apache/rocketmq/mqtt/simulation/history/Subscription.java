@@ -51,26 +51,31 @@ public final class Subscription {
             default -> filter.contains("/p2p/") ? Type.PRIVATE : Type.PLAIN;
         };
         id = type == Type.PRIVATE ? 0 : session.subscriptions.size() + 1;
-        levels = type == Type.SHARED || type == Type.REPLAY ? all.subList(2, all.size()) : all;
+        levels = type == Type.SHARED || type == Type.REPLAY ? all.subList(2, all.size()) : levelsOf(filter);
     }
 
     public boolean matches(Message message) {
         return matches.computeIfAbsent(
                 message.topic,
-                topic -> message.isPrivate() == (type == Type.PRIVATE) && matchesLevels(topic.split("/", -1)));
+                topic -> message.isPrivate() == (type == Type.PRIVATE) && matchesLevels(levelsOf(topic)));
     }
 
-    private boolean matchesLevels(String[] topic) {
+    /** A leading slash does not change who gets a private message. */
+    private List<String> levelsOf(String name) {
+        return List.of((type == Type.PRIVATE && name.startsWith("/") ? name.substring(1) : name).split("/", -1));
+    }
+
+    private boolean matchesLevels(List<String> topic) {
         for (int i = 0; i < levels.size(); i++) {
             String level = levels.get(i);
             if (level.equals("#")) {
                 return true;
             }
-            if (i == topic.length || !(level.equals("+") || level.equals(topic[i]))) {
+            if (i == topic.size() || !(level.equals("+") || level.equals(topic.get(i)))) {
                 return false;
             }
         }
-        return levels.size() == topic.length;
+        return levels.size() == topic.size();
     }
     /** Whether a delivery can be for this subscription. Only MQTT 5.0 tells for certain, until it has ended. */
     public boolean explains(Delivery delivery) {

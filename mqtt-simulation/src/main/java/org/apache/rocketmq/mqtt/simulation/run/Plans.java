@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
@@ -12,6 +13,7 @@ import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.JobLoad;
 import org.apache.rocketmq.mqtt.simulation.clients.ParcelLoad;
 import org.apache.rocketmq.mqtt.simulation.clients.Scenes;
+import org.apache.rocketmq.mqtt.simulation.clients.Slashes;
 import org.apache.rocketmq.mqtt.simulation.clients.Workload;
 import org.apache.rocketmq.mqtt.simulation.cluster.Age;
 import org.apache.rocketmq.mqtt.simulation.cluster.Topology;
@@ -20,6 +22,7 @@ import org.apache.rocketmq.mqtt.simulation.faults.AddGroups;
 import org.apache.rocketmq.mqtt.simulation.faults.Family;
 import org.apache.rocketmq.mqtt.simulation.faults.Fault;
 import org.apache.rocketmq.mqtt.simulation.faults.FaultChoice;
+import org.apache.rocketmq.mqtt.simulation.faults.LayoutChange;
 import org.apache.rocketmq.mqtt.simulation.faults.SickHost;
 import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.SeededRandom;
@@ -41,6 +44,9 @@ public final class Plans {
     private static final int EARLIEST_SICKNESS_MILLIS = 4_000;
     /** The load also meets its return. */
     private static final int AFTER_SICKNESS_MILLIS = 3_000;
+
+    /** The last digits of the seeds whose topics can begin with a slash. */
+    private static final Set<Integer> ENDS_WITH_SLASHES = Set.of(3, 4, 6);
 
     /** When a run has further groups of the metadata. */
     public enum Groups {
@@ -114,7 +120,18 @@ public final class Plans {
         if (groups == Groups.ADDED || groups == Groups.BOTH) {
             faults.add(new AddGroups(BEGIN.plusMillis(division.nextLong(1_000, millis / 2)), Duration.ofSeconds(12)));
         }
-        Workload workload = new Workload(new SeededRandom(seed, "workload"));
+        boolean hasSlashes = ENDS_WITH_SLASHES.contains(Math.floorMod(seed, 10));
+        RandomGenerator upgrade = new SeededRandom(seed, "upgrade");
+        if (hasSlashes && wanted == null && families == null && upgrade.nextInt(3) == 0) {
+            variant = variant.with(Variant.COMPATIBLE_WITH, "6");
+            faults.addAll(choice.withRollingRestart(
+                    BEGIN.plusMillis(upgrade.nextLong(1_000, millis / 3)), LayoutChange.How.END_UPGRADE));
+        }
+        Workload workload = new Workload(
+                new SeededRandom(seed, "workload"),
+                new Slashes(
+                        hasSlashes ? new SeededRandom(seed, "slashes") : null,
+                        variant.keys().containsKey(Variant.COMPATIBLE_WITH)));
         List<ClientStep> load = new ArrayList<>(workload.steps(Duration.ofMillis(millis)));
         Scenes scenes = new Scenes(new SeededRandom(seed, "scenes"), millis);
         scenes.addUsual(variant.retryInterval().toMillis());

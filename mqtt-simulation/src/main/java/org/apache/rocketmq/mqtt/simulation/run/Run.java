@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 /** Starts a cluster, performs a plan, lets the faults heal, and judges what the clients have seen. Used once. */
 public final class Run {
     static final String OLD_SEEDS = "old seeds";
+    static final String WITH_SLASH_IN = "messages with a leading slash in ";
     static final String LOST_ENTRIES = "messages whose entry was lost";
 
     /** For the recovery of the servers, and again for the delivery of all that is due. */
@@ -280,6 +281,9 @@ public final class Run {
                 Duration.ofMillis(message.sentMillis() - world.startMillis()).toNanos());
         history.stored(topic, message.properties(), message.body());
         history.storedAt(message.broker(), message.body());
+        if (message.properties().getOrDefault("originMqttTopic", "").startsWith("/")) {
+            counts.merge(WITH_SLASH_IN + topic, 1L, Long::sum);
+        }
         if (message.properties().containsKey("__SHARDINGKEY")) {
             history.grouped(topic, message.queueId(), message.body());
         }

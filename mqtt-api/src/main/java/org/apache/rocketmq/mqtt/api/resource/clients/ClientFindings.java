@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.api.resource.clients.InflightReader.InflightMess
 import org.apache.rocketmq.mqtt.api.resource.clients.Texts.Language;
 import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.model.LeadingSlash;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.jspecify.annotations.Nullable;
@@ -267,7 +268,7 @@ record ClientFindings(
                 .flatMap(known -> known.subscriptions().stream())
                 .flatMap(each -> Stream.ofNullable(ReplayFilter.topicsOf(new TopicFilter(each.filter()))))
                 .filter(filter -> Tenant.of(filter).isDefault())
-                .map(TopicFilter::firstLevel)
+                .map(filter -> LeadingSlash.firstLevel(filter.value()))
                 .flatMap(topic -> search.keyThatOpens(topic).stream()
                         .map(key -> new Finding(
                                 Finding.WARNING,

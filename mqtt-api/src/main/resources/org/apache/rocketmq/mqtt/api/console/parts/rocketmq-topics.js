@@ -18,7 +18,8 @@ const RETRY_MILLIS = 10000;
 /** @type {Map<string, {name?: string, until: number}>} By first level. */
 const known = new Map();
 
-const levelOf = (topic) => topic.split('/')[0];
+/** With its leading slash, because such topics may be stored elsewhere. */
+const levelOf = (topic) => topic.match(/^\/?[^/]*/)[0];
 
 /** Draws the page again when an answer comes. @param {string[]} topics The most important first. */
 export function findRocketMqTopics(topics) {

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.port.PublisherSteps;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.LeadingSlash;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -55,6 +56,7 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
     private final boolean mayLackRoutes;
     private final PublisherSteps requestOrder = new PublisherSteps();
     private final boolean hasPrivateP2p;
+    private final BooleanSupplier skipsSlash;
     private final Meters.Timer latency;
     private final Meters.Counter setAside;
     private final Meters.Counter buried;
@@ -63,8 +65,18 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
     private final Meters.Counter refusedCopies;
     private final Tracer tracer;
 
-    /** @param hasPrivateP2p whether a message that addresses one client is kept from subscribers */
-    public StoreWriter(Store store, RouteTable routes, boolean hasPrivateP2p, Tracer tracer, Meters meters, Host host) {
+    /**
+     * @param hasPrivateP2p whether a message that addresses one client is kept from subscribers
+     * @param skipsSlash whether a topic with a {@link LeadingSlash} addresses a client
+     */
+    public StoreWriter(
+            Store store,
+            RouteTable routes,
+            boolean hasPrivateP2p,
+            BooleanSupplier skipsSlash,
+            Tracer tracer,
+            Meters meters,
+            Host host) {
         this.host = host;
         this.store = store;
         this.queues = new StoreQueues(store, host);
@@ -72,6 +84,7 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
         this.routeCheck = new RouteCheck(routes);
         this.mayLackRoutes = RouteCopy.of(routes) != null;
         this.hasPrivateP2p = hasPrivateP2p;
+        this.skipsSlash = skipsSlash;
         this.tracer = tracer;
         this.latency = meters.timer("mqtt_store_latency");
         this.setAside = meters.counter("mqtt_retry_set_aside");
@@ -184,7 +197,7 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
 
     private Set<QueueName> queuesFor(TopicName topic) {
         Set<QueueName> targets = new LinkedHashSet<>();
-        ClientId addressee = topic.isReply() ? null : topic.addressee();
+        ClientId addressee = topic.isReply() ? null : LeadingSlash.addresseeOf(topic, skipsSlash.getAsBoolean());
         if (addressee == null || !hasPrivateP2p) {
             routes.match(topic, filter -> {
                 // An answer needs no access rule, so only the gateways that wait for answers get it.

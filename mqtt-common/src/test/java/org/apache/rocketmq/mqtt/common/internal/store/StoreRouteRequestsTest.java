@@ -142,7 +142,7 @@ final class StoreRouteRequestsTest {
     }
 
     private StoreWriter writer(RouteTable routes) {
-        return new StoreWriter(store, routes, false, Tracer.NONE, new CountingMeters(), Host.system());
+        return new StoreWriter(store, routes, false, () -> true, Tracer.NONE, new CountingMeters(), Host.system());
     }
 
     private static Message message(String topic) {

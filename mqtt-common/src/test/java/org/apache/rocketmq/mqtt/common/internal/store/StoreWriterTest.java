@@ -46,8 +46,8 @@ final class StoreWriterTest {
         List.of(new TopicFilter("a/#"), new TopicFilter("$reply/#"), SpecialTopics.ALL_API_ANSWERS)
                 .forEach(routes::add);
         routes.addPeer(new ClientId("c"));
-        StoreWriter writer =
-                new StoreWriter(store, routes, hasPrivateP2p, Tracer.NONE, new CountingMeters(), Host.system());
+        StoreWriter writer = new StoreWriter(
+                store, routes, hasPrivateP2p, () -> true, Tracer.NONE, new CountingMeters(), Host.system());
 
         assertThat(writer.append(new Message(new TopicName(topic), Payload.EMPTY, Qos.AT_LEAST_ONCE, false, null)))
                 .isCompleted();
