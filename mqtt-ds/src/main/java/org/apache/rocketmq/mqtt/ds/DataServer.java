@@ -310,6 +310,7 @@ public final class DataServer implements AutoCloseable {
                 queues,
                 metadata.bookmarks(),
                 metadata.retained(),
+                settings.clientIdUse().choosesQueue(),
                 dispatcher,
                 scheduler,
                 meters);
@@ -545,7 +546,7 @@ public final class DataServer implements AutoCloseable {
     public void openReceipts(Timetable timetable, ReceiptDesk.Settings wanted) {
         ReceiptDesk desk = new ReceiptDesk(
                 timetable, wanted, queues, archive()::idOf, gateways.nodes().self(), meters, host);
-        backend.receipts().use(desk::expectAccepted);
+        backend.receipts().use(desk);
         receipts = desk;
     }
 

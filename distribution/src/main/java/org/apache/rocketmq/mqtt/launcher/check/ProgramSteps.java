@@ -19,6 +19,10 @@ final class ProgramSteps {
             "read a device's user property user, username or clientid as a property of RocketMQ or a header of AMQP:"
                     + " use mqttUsername and clientId",
             "create a forward without --mode: add --mode batched or --mode structured, or it is binary",
+            "narrow or replace the filters of a forward or bridge: add --yes or dropWaiting=true, or a change that drops"
+                    + " waiting messages is refused",
+            "retain a command that must always arrive: send it without retain, because a later retained message of its"
+                    + " topic supersedes it",
             "repeat mqttctl import, or use its --partial: it now exits with 1 if a user exists with another password,"
                     + " and imports nothing if a deny is not translated",
             "call mqttctl in another encoding than UTF-8: use UTF-8, and print files again that have ? in their names",

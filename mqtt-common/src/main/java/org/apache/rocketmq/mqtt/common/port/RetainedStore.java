@@ -35,8 +35,13 @@ public interface RetainedStore {
      * @param revision higher than that of all messages put before, in any topic. 0 for messages of backend services that
      *     are stored already, and if the topic has a later message
      * @param followsOther whether the replaced message may be stored later than this one
+     * @param rival the message that stays; null unless the precedence has yielded to it, and asks for it
      */
-    record Put(long revision, boolean followsOther) {}
+    record Put(long revision, boolean followsOther, Precedence.@Nullable Rival rival) {
+        public Put(long revision, boolean followsOther) {
+            this(revision, followsOther, null);
+        }
+    }
 
     sealed interface Origin {
 

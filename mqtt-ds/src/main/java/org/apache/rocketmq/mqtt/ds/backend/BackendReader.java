@@ -80,6 +80,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
             QueueDirectory queues,
             Bookmarks bookmarks,
             RetainedOrder retained,
+            boolean isQueuedByPublisher,
             LightQueueDispatcher dispatcher,
             Scheduler scheduler,
             Meters meters) {
@@ -120,7 +121,12 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                         serviceTopics,
                         queues,
                         dispatcher,
-                        new RetainedMessageWriter(retained, scheduler, meters),
+                        new RetainedMessageWriter(
+                                retained,
+                                new LogComparison(cluster, parents, dispatcher.references(), isQueuedByPublisher),
+                                receipts,
+                                scheduler,
+                                meters),
                         receipts,
                         routed),
                 BackendContext.PullTerms.of(

@@ -175,7 +175,7 @@ final class QueueDispatcher implements QueueHandler {
             return CompletableFuture.completedStage(null);
         }
         OpenBatch open = openBatch();
-        open.retained = open.retained == null ? new RetainedBatch(writer) : open.retained;
+        open.retained = open.retained == null ? new RetainedBatch(writer, broker) : open.retained;
         retainedAtMillis = Math.max(retainedAtMillis, stored.getStoreTimestamp());
         open.retained.add(stored, message, retainedAtMillis);
         open.awaited.complete(null);

@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,11 +23,25 @@ final class RetainedMessageWriter {
 
     final RetainedOrder order;
     final ShardWrites writes;
-    private final Meters.Counter stored;
+    final Comparison comparison;
+    final ServiceReceipts receipts;
+    final Meters.Counter stored;
+    final Meters.Counter superseded;
     private final Meters.Counter noTopic;
 
-    RetainedMessageWriter(RetainedOrder order, Scheduler scheduler, Meters meters) {
+    /** Decides between the retained messages of a service and a client. */
+    @FunctionalInterface
+    interface Comparison {
+        /** Whether the service's message is the later one. Never fails. */
+        CompletionStage<Boolean> isLater(Broker broker, MessageExt stored, Message message, Precedence.Rival rival);
+    }
+
+    RetainedMessageWriter(
+            RetainedOrder order, Comparison comparison, ServiceReceipts receipts, Scheduler scheduler, Meters meters) {
         this.order = order;
+        this.comparison = comparison;
+        this.receipts = receipts;
+        this.superseded = meters.discard("feed_retained_superseded");
         this.writes = new ShardWrites(scheduler, meters.discard("feed_retained_refused"));
         this.stored = meters.counter("mqtt_feed_retained");
         this.noTopic = meters.discard("feed_retained_no_topic");
@@ -50,14 +65,13 @@ final class RetainedMessageWriter {
     }
 
     /** Returns the revision; 0 if the message has none, or is refused for good. */
-    CompletionStage<Long> put(RetainedOrder.Write write, Message message, long storedAtMillis, Precedence.Rule rule) {
-        return write.put(message, new Origin.Backend(storedAtMillis), new Precedence(rule, 0))
+    CompletionStage<Long> put(RetainedOrder.Write write, Message message, long storedAtMillis, Precedence precedence) {
+        return write.put(message, new Origin.Backend(storedAtMillis), precedence)
                 .handle((revision, fault) -> {
                     if (fault != null) {
                         writes.onFailure(message, GatewayException.of(fault));
                         return 0L;
                     }
-                    stored.increment();
                     return revision;
                 });
     }

@@ -20,10 +20,13 @@ public final class ServiceReceipts {
     private final ShardWrites writes;
     private volatile @Nullable Desk desk;
 
-    @FunctionalInterface
+    /** A repeated call has no effect. */
     public interface Desk {
-        /** Fails only with RETRY. A repetition has no effect. */
-        CompletionStage<Void> expect(Message message, long storedAtMillis, Set<QueueName> named);
+        /** Fails only with RETRY. */
+        CompletionStage<Void> expectAccepted(Message message, long storedAtMillis, Set<QueueName> named);
+
+        /** No client gets the message, because its topic has a later retained message. */
+        CompletionStage<Void> reportSuperseded(Message message);
     }
 
     ServiceReceipts(Scheduler scheduler, Meters meters) {
@@ -45,6 +48,17 @@ public final class ServiceReceipts {
         Set<QueueName> named = MessageCodec.queueNames(stored).stream()
                 .flatMap(name -> Stream.ofNullable(MessageCodec.queueName(name)))
                 .collect(Collectors.toSet());
-        return writes.run(message, assignment, again -> present.expect(message, stored.getStoreTimestamp(), named));
+        return writes.run(
+                message, assignment, again -> present.expectAccepted(message, stored.getStoreTimestamp(), named));
+    }
+
+    /** Like {@link #expect}. It waits for that, or the deadline could be entered after the receipt has cancelled it. */
+    CompletionStage<Void> superseded(MessageExt stored, Message message, ShardAssignment assignment) {
+        Desk present = desk;
+        if (present == null || message.properties().receipt() == null) {
+            return CompletableFuture.completedStage(null);
+        }
+        return expect(stored, assignment)
+                .thenCompose(expected -> writes.run(message, assignment, again -> present.reportSuperseded(message)));
     }
 }

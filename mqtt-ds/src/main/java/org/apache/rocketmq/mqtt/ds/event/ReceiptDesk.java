@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
+import org.apache.rocketmq.mqtt.ds.backend.ServiceReceipts;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Writes receipts to a timetable, from which the {@link ReceiptPublisher} takes them. When a message is sent, the receipt
  * for the case that nobody answers is entered for its deadline. The first answer cancels it. Safe for any thread.
  */
-public final class ReceiptDesk implements Receipts {
+public final class ReceiptDesk implements Receipts, ServiceReceipts.Desk {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReceiptDesk.class);
 
@@ -102,6 +103,7 @@ public final class ReceiptDesk implements Receipts {
      *
      * @param named light queues that its sender has chosen
      */
+    @Override
     public CompletionStage<Void> expectAccepted(Message asking, long storedAtMillis, Set<QueueName> named) {
         return expectAccepted(asking, storedAtMillis, named, null);
     }
@@ -183,9 +185,18 @@ public final class ReceiptDesk implements Receipts {
                 || (now.addresseeOf(topic) == null ? !now.routedTo(topic).isEmpty() : now.directQueue(topic) != null);
     }
 
-    /** The receipt is added first, so that a crash cannot leave the message without any. */
     @Override
     public CompletionStage<Void> report(ClientId client, Message message, Outcome outcome) {
+        return add(client, Tenant.of(client), message, outcome);
+    }
+
+    @Override
+    public CompletionStage<Void> reportSuperseded(Message message) {
+        return add(null, Tenant.of(message.topic()), message, Outcome.SUPERSEDED);
+    }
+
+    /** The receipt is added first, so that a crash cannot leave the message without any. */
+    private CompletionStage<Void> add(@Nullable ClientId client, Tenant tenant, Message message, Outcome outcome) {
         ReceiptRequest request = Objects.requireNonNull(message.properties().receipt());
         long now = host.millis();
         Entry receipt = new Entry(
@@ -196,7 +207,7 @@ public final class ReceiptDesk implements Receipts {
                 ReceiptJson.of(message, client, outcome, now, gateway),
                 false);
         // A tenant can take half of the sum, which must leave room for the awaited receipts of others.
-        long unpublished = Tenant.of(client).isDefault() ? MOST_UNPUBLISHED : MOST_UNPUBLISHED / 2;
+        long unpublished = tenant.isDefault() ? MOST_UNPUBLISHED : MOST_UNPUBLISHED / 2;
         return timetable
                 .add(receipt, new Quota(settings.most() + unpublished, Long.MAX_VALUE))
                 .thenAcceptBoth(timetable.cancel(request.messageId()), (added, waited) -> {});

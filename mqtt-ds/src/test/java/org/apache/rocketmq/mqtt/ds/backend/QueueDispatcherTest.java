@@ -4,17 +4,21 @@ package org.apache.rocketmq.mqtt.ds.backend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.sysflag.MessageSysFlag;
@@ -25,6 +29,7 @@ import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -71,7 +76,12 @@ final class QueueDispatcherTest {
     private final Checkpoint checkpoint = new Checkpoint();
     private final List<Checkpoint> checkpoints = new ArrayList<>(List.of(checkpoint));
     private final List<Long> retainedAt = new ArrayList<>();
-    private final List<Precedence.Rule> rules = new ArrayList<>();
+    private final List<Precedence> precedences = new ArrayList<>();
+    /** To which the next puts of retained messages yield. */
+    private final Deque<Precedence.Rival> rivals = new ArrayDeque<>();
+
+    private final ServiceReceipts receipts = new ServiceReceipts(delayed, meters);
+    private boolean isLaterThanRival;
     private RepeatedSends repeats = newRepeats();
     private long subscribedAt = START;
     private int count;
@@ -854,9 +864,106 @@ final class QueueDispatcherTest {
         assertThat(received("t/+")).containsExactly("0", "3");
     }
 
+    private long superseded() {
+        return meters.count("mqtt_discard", "reason", "feed_retained_superseded");
+    }
+
+    @Test
+    void aRetainedMessageIsNotDeliveredAfterALaterOneOfADeviceOrOfAnotherBroker() {
+        direct = new Checkpoint();
+        subscribe("t/a");
+        start();
+        rivals.addAll(List.of(new Precedence.Rival(1, 1, true), new Precedence.Rival(2, 2, false)));
+
+        withRetain(send("t/a", 10));
+        withRetain(send("t/a", 10));
+        send("t/a");
+        withRetain(send("t/a", 10));
+        dispatch();
+
+        assertThat(received("t/a")).containsExactly("2", "3");
+        assertThat(superseded()).isEqualTo(2);
+        assertThat(meters.count("mqtt_feed_retained")).isEqualTo(1);
+    }
+
+    @Test
+    void theReceiptOfASupersededMessageFollowsItsDeadline() {
+        List<String> calls = new ArrayList<>();
+        receipts.use(new ServiceReceipts.Desk() {
+            @Override
+            public CompletionStage<Void> expectAccepted(Message message, long storedAtMillis, Set<QueueName> named) {
+                calls.add("deadline");
+                return CompletableFuture.completedStage(null);
+            }
+
+            @Override
+            public CompletionStage<Void> reportSuperseded(Message message) {
+                calls.add("superseded");
+                return CompletableFuture.completedStage(null);
+            }
+        });
+        direct = new Checkpoint();
+        subscribe("t/a");
+        start();
+        rivals.add(new Precedence.Rival(1, 1, true));
+
+        MessageExt message = withRetain(send("t/a", 10));
+        message.putUserProperty(ReceiptRequest.PROPERTY, "order 7");
+        MessageClientIDSetter.setUniqID(message);
+        dispatch();
+
+        assertThat(calls).startsWith("deadline").endsWith("superseded").containsOnlyOnce("superseded");
+    }
+
+    @Test
+    void aRetainedMessageReplacesTheOneOfADeviceThatIsEarlierInTheLog() {
+        direct = new Checkpoint();
+        subscribe("t/a");
+        start();
+        isLaterThanRival = true;
+        rivals.add(new Precedence.Rival(Long.MAX_VALUE - 1, 1, true));
+
+        withRetain(send("t/a", 10));
+        dispatch();
+
+        assertThat(received("t/a")).containsExactly("0");
+        assertThat(precedences).last().isEqualTo(new Precedence(Precedence.Rule.COMPARED_SERVICE, Long.MAX_VALUE));
+        assertThat(superseded()).isZero();
+    }
+
+    @Test
+    void aDeviceThatRetainsDuringTheComparisonIsLater() {
+        direct = new Checkpoint();
+        subscribe("t/a");
+        start();
+        isLaterThanRival = true;
+        rivals.addAll(List.of(new Precedence.Rival(1, 1, true), new Precedence.Rival(2, 2, true)));
+
+        withRetain(send("t/a", 10));
+        dispatch();
+
+        assertThat(received("t/a")).isEmpty();
+        assertThat(superseded()).isEqualTo(1);
+    }
+
+    @Test
+    void aMessageThatIsReadAgainIsNotSupersededByAService() {
+        direct = new Checkpoint();
+        subscribe("t/a");
+        withRetain(send("t/a", 10));
+        withRetain(send("t/a", 10));
+        rivals.add(new Precedence.Rival(2, 2, false));
+
+        start();
+        dispatch();
+
+        assertThat(received("t/a")).containsExactly("0", "1");
+        assertThat(superseded()).isZero();
+    }
+
     /** Both readers begin behind the message, so neither knows whether it was added before. */
     @Test
-    void aMessageThatIsReadLateIsRetainedLastOnlyIfSubscribersGetItLast() {
+    void aMessageThatWasDeliveredDoesNotCountAsSuperseded() {
         direct = new Checkpoint();
         subscribe("t/a");
         withRetain(send("t/a", 10));
@@ -865,11 +972,13 @@ final class QueueDispatcherTest {
 
         direct = new Checkpoint();
         checkpoint.next = broker.counted(0);
+        rivals.add(new Precedence.Rival(1, 2, true));
         start();
         dispatch();
 
+        assertThat(rivals).isEmpty();
         assertThat(received("t/a")).containsExactly("0");
-        assertThat(rules).containsExactly(Precedence.Rule.DELIVERED_SERVICE, Precedence.Rule.SERVICE);
+        assertThat(superseded()).isZero();
     }
 
     @Test
@@ -993,7 +1102,7 @@ final class QueueDispatcherTest {
                         () -> BacklogLimits.NONE,
                         delayed,
                         meters),
-                new ServiceReceipts(delayed, meters),
+                receipts,
                 topic -> {},
                 meters.discard("feed_no_topic"),
                 meters.discard("feed_invalid_property"));
@@ -1013,8 +1122,11 @@ final class QueueDispatcherTest {
             RetainedOrder order = new RetainedOrder(
                     Overridden.of(RetainedStore.class, new InMemoryMetadata(new InMemoryRoutes()), "put", put -> {
                         Message message = (Message) put[0];
-                        rules.add(((Precedence) put[2]).rule());
+                        precedences.add((Precedence) put[2]);
                         retainedAt.add(((Origin.Backend) put[1]).storedAtMillis());
+                        if (!rivals.isEmpty()) {
+                            return CompletableFuture.completedStage(new Put(0, false, rivals.remove()));
+                        }
                         return CompletableFuture.completedStage(
                                 new Put(message.topic().value().equals("t/outdated") ? 0 : retainedAt.size(), false));
                     }),
@@ -1023,7 +1135,12 @@ final class QueueDispatcherTest {
                     handler.topics(),
                     queues,
                     handler.dispatcher(),
-                    new RetainedMessageWriter(order, delayed, meters),
+                    new RetainedMessageWriter(
+                            order,
+                            (at, stored, message, rival) -> CompletableFuture.completedStage(isLaterThanRival),
+                            handler.receipts(),
+                            delayed,
+                            meters),
                     handler.receipts(),
                     handler);
             context.readers()

@@ -497,6 +497,7 @@ public final class MetaCodec {
                 .add(20, Result.Copied.class, SMALL, NUMBER)
                 .add(21, Result.Shares.class, I64.list())
                 .add(22, Result.Remaining.class, SMALL, PAYLOAD)
+                .add(23, Result.Yielded.class, record(Precedence.Rival.class, I64, NUMBER, FLAG))
                 .codec();
     }
 

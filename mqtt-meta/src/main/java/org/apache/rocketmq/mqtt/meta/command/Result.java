@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.jspecify.annotations.Nullable;
 
 /** The result of a {@link Command}. */
@@ -81,6 +82,9 @@ public sealed interface Result {
             this(revision, false);
         }
     }
+
+    /** Nothing changed, because the retained message of a service yields to the last write of its topic. */
+    record Yielded(Precedence.Rival rival) implements Result {}
 
     /** Nothing changed, because another process with a valid lease has the node name. Its address may be empty. */
     record NameTaken(String peerAddress) implements Result {}

@@ -105,7 +105,13 @@ record RetainedRows(
 
     private Result putOfService(Command.Retain command, @Nullable LastWrite last) {
         Precedence precedence = command.precedence();
+        boolean isCompared = precedence != null && precedence.rule() == Precedence.Rule.COMPARED_SERVICE;
+        Precedence.Rival rival = isCompared && last != null ? rivalOf(command, last) : null;
+        if (rival != null) {
+            return new Result.Yielded(rival);
+        }
         boolean isLatest = last == null
+                || isCompared
                 || command.atMillis() >= last.atMillis()
                 || (precedence != null
                         && precedence.rule() == Precedence.Rule.DELIVERED_SERVICE
@@ -114,6 +120,21 @@ record RetainedRows(
         return isLatest && charge(command) == null
                 ? replace(command, last, command.atMillis(), 0, LastWrite.Kind.SERVICE)
                 : Result.DONE;
+    }
+
+    /** Null if the message of a service replaces the last write. */
+    private Precedence.@Nullable Rival rivalOf(Command.Retain command, LastWrite last) {
+        boolean isOfClient = last.kind() == LastWrite.Kind.PUBLISHED || last.kind() == LastWrite.Kind.WILL;
+        boolean yields = isOfClient
+                ? last.atMillis()
+                        >= Objects.requireNonNull(command.precedence()).yieldsFromMillis()
+                : last.atMillis() > command.atMillis();
+        if (!yields) {
+            return null;
+        }
+        RetainedRow row = transaction.get(
+                Table.RETAINED, Keys.of(command.message().topic().value()));
+        return new Precedence.Rival(last.atMillis(), row == null ? 0 : row.revision(), isOfClient);
     }
 
     /**
@@ -217,7 +238,7 @@ record RetainedRows(
         if (precedence == null
                 || last.kind() == null
                 || last.kind() == LastWrite.Kind.WILL
-                || last.atMillis() < precedence.endedAtMillis()) {
+                || last.atMillis() < precedence.yieldsFromMillis()) {
             return false;
         }
         return precedence.rule() == Precedence.Rule.HELD_WILL

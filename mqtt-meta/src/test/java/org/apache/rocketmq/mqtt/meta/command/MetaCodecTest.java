@@ -36,6 +36,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.junit.jupiter.api.Test;
 
 final class MetaCodecTest {
@@ -103,6 +104,7 @@ final class MetaCodecTest {
                 new Result.Held(List.of()),
                 new Result.Ended(null),
                 new Result.Retained(0),
+                new Result.Yielded(new Precedence.Rival(1_700_000_000_000L, 1L << 40, true)),
                 new Result.Retained(1L << 40),
                 new Result.Ended(new DueWill(claim, samples.will())),
                 new Result.Claimed(new SessionStore.Claimed(
@@ -324,7 +326,7 @@ final class MetaCodecTest {
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
                 .hasMessage("answer tag: 0 (expected: 1..19)");
         assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 99}))
-                .hasMessage("result tag: 99 (expected: 1..22)");
+                .hasMessage("result tag: 99 (expected: 1..23)");
     }
 
     @Test

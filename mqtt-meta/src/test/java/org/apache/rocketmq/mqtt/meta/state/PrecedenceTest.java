@@ -129,6 +129,33 @@ final class PrecedenceTest extends StateTestBase {
     }
 
     @Test
+    void aComparedServiceLearnsOfADeviceAndReplacesOnlyThatWrite() {
+        Claim device = connect("n1", "device", "offline");
+        long revision = publish(device, "new").revision();
+
+        Precedence.Rival rival = ((Result.Yielded) compared(900, 0)).rival();
+
+        assertThat(rival.revision()).isEqualTo(revision);
+        assertThat(rival.isOfClient()).isTrue();
+        publish(device, "");
+        Precedence.Rival removal = ((Result.Yielded) compared(900, rival.atMillis() + 1)).rival();
+        assertThat(removal).isEqualTo(new Precedence.Rival(rival.atMillis() + 1, 0, true));
+        assertThat(compared(900, removal.atMillis() + 1)).isInstanceOf(Result.Retained.class);
+    }
+
+    @Test
+    void aComparedServiceYieldsToAnotherOnlyIfThatIsLater() {
+        compared(900, 0);
+        long revision = ((Result.Retained) compared(900, 0)).revision();
+
+        assertThat(compared(899, 5_000)).isEqualTo(new Result.Yielded(new Precedence.Rival(900, revision, false)));
+    }
+
+    private Result compared(long storedAt, long yieldsFrom) {
+        return ofService(new Precedence(Rule.COMPARED_SERVICE, yieldsFrom), storedAt);
+    }
+
+    @Test
     void aServiceDoesNotReplaceADeviceAfterTheLeaseOfItsReaderHasEnded() {
         join("n2");
         publish(connect("n2", "device", "offline"), "new");
@@ -200,10 +227,12 @@ final class PrecedenceTest extends StateTestBase {
     }
 
     private Result ofService(Rule rule, long storedAt) {
+        return ofService(new Precedence(rule, 0), storedAt);
+    }
+
+    private Result ofService(Precedence precedence, long storedAt) {
         Message message = new Message(TOPIC, Payload.ofUtf8("set"), Qos.AT_LEAST_ONCE, true, null);
         return writer.apply(
-                "n1",
-                new Command.Retain(
-                        "n1", message, storedAt, new Origin.Backend(storedAt), false, new Precedence(rule, 0)));
+                "n1", new Command.Retain("n1", message, storedAt, new Origin.Backend(storedAt), false, precedence));
     }
 }

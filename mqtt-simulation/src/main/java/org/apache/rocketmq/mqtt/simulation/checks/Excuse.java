@@ -85,6 +85,8 @@ enum Excuse {
     /** The messages of a client wait for the will of its last connection. */
     AWAITS_WILL,
 
+    /** A service's retained message is not delivered if its topic has a later one when a gateway reads it. */
+    SUPERSEDED,
     /** A late will with RETAIN is dropped if its client has retained another message since (ADR 008). */
     WILL_REPLACED,
     /** No other member gets a message of QoS 2 whose member's session has ended [MQTT5-4.8.2-5]. */

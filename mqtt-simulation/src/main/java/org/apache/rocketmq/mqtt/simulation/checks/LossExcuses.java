@@ -28,6 +28,7 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed != NEVER
                         && ((message.qos == 0 && message.isDirect()) || lacksRestorer(message))))
                 .or(() -> unfinished(message))
+                .or(() -> Excuse.SUPERSEDED.when(mayBeSuperseded(message)))
                 .or(() -> Excuse.WILL_REPLACED.when(causes.mayBeReplaced(message)
                         && causes.noWorker(message.firstStored(), to).isPresent()))
                 .or(() -> Excuse.LEASE_LOST.when(mayBeEarlierWill(message, subscription)))
@@ -36,6 +37,27 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
                         && subscription.session.ended != NEVER
                         && causes.hasLostLease(subscription.connection, from, to)
                         && causes.mayBeIsolated(subscription.connection.gateway, from, to)));
+    }
+
+    /** Between brokers, clocks decide. Within one, a service's messages have their order, and all are delivered. */
+    private boolean mayBeSuperseded(Message message) {
+        return message.origin == Message.Origin.SERVICE
+                && message.retain
+                && message.writes.size() <= 1
+                && causes.history().messages.stream()
+                        .filter(other -> other != message && other.retain && other.topic.equals(message.topic))
+                        .filter(other ->
+                                other.origin != Message.Origin.SERVICE || !other.brokers.equals(message.brokers))
+                        .anyMatch(other -> !isCertainlyEarlier(other, message));
+    }
+
+    /** Each attempt of a client retains its message again. Clocks count in whole milliseconds. */
+    private boolean isCertainlyEarlier(Message other, Message message) {
+        long before = message.sent - SECOND / 100;
+        return LossCheck.published(other) < before
+                && other.attempts.stream().allMatch(attempt -> attempt.at() < before)
+                && other.writes.stream().allMatch(written -> written < before)
+                && causes.clocks(0, message.due()).isEmpty();
     }
 
     /** After a power loss, only the gateway that has stored an entry restores it. */

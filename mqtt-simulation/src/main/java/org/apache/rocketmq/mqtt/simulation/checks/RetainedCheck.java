@@ -113,7 +113,8 @@ record RetainedCheck(History history, Excuses excuses, Verdict verdict) {
 
     private boolean replaces(Message later, Message write) {
         if (write.origin == Message.Origin.SERVICE || later.origin == Message.Origin.SERVICE) {
-            if (write.origin == Message.Origin.SERVICE
+            if (excuses.limits().isUpgrading()
+                    && write.origin == Message.Origin.SERVICE
                     && later.origin != Message.Origin.SERVICE
                     && write.writes.stream().anyMatch(copied -> copied > later.sent)) {
                 return false; // subscribers get it after the other

@@ -226,7 +226,8 @@ public final class Run {
                 plan.variant().survivesFailover()
                         && plan.steps().stream()
                                 .noneMatch(step ->
-                                        step instanceof StorageFault fault && fault.how() == BrokerFault.POWER_LOSS));
+                                        step instanceof StorageFault fault && fault.how() == BrokerFault.POWER_LOSS),
+                plan.variant().keys().containsKey("compatibleWith"));
     }
 
     private Stream<How> changes() {

@@ -35,6 +35,7 @@ final class Story {
                     Set.of("firstLevel"),
                     32,
                     20,
+                    false,
                     false),
             () -> faults);
     final Connection publisher = connect(Profile.of("publisher", Profile.Protocol.MQTT3, 0, 0));

@@ -43,6 +43,7 @@ public interface Receipts {
         public static final Outcome TOO_LARGE = undelivered("too_large");
         public static final Outcome DEAD_LETTER = undelivered("dead_letter");
         public static final Outcome SESSION_ENDED = undelivered("session_ended");
+        public static final Outcome SUPERSEDED = undelivered("superseded");
         public static final Outcome TIMEOUT = undelivered("timeout");
 
         public static Outcome refused(int reasonCode) {

@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Put;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.port.internal.Precedence;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -101,6 +102,12 @@ public final class RetainedOrder {
         FINISH_EARLIER.serve(peers, (node, question) -> finishedHere(question).thenApply(done -> true));
     }
 
+    /** Whether the store knows {@link Precedence.Rule#COMPARED_SERVICE}. */
+    public boolean comparesServices() {
+        Cluster others = cluster;
+        return others == null || others.nodes.allSupport(Feature.FORMAT_7);
+    }
+
     /**
      * The caller must {@linkplain Write#finish finish} the result.
      *
@@ -118,6 +125,7 @@ public final class RetainedOrder {
         private long revision;
         private boolean isFinished;
         private volatile @Nullable CompletableFuture<Void> turn;
+        private volatile Precedence.@Nullable Rival rival;
 
         private Write(TopicName topic, Object publisher) {
             this.topic = topic;
@@ -138,6 +146,11 @@ public final class RetainedOrder {
          */
         public @Nullable CompletionStage<Void> turn() {
             return turn;
+        }
+
+        /** After {@link #put}: see {@link Put#rival}. */
+        public Precedence.@Nullable Rival rival() {
+            return rival;
         }
 
         /** The message is stored, or will not be. May be called again. */
@@ -171,6 +184,7 @@ public final class RetainedOrder {
         CompletableFuture<Void> turn = put.followsOther() ? new CompletableFuture<>() : null;
         CompletableFuture<Void> replaced = null;
         write.turn = turn;
+        write.rival = put.rival();
         synchronized (this) {
             publishers.computeIfPresent(
                     write.publisher,

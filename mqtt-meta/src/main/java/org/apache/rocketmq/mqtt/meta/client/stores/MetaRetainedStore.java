@@ -51,6 +51,9 @@ public record MetaRetainedStore(MetaOperations meta, String node, RetainedLookup
         if (result instanceof Result.Elsewhere) {
             throw new GatewayException(Category.RETRY, "the topic belongs to a further group of the metadata");
         }
+        if (result instanceof Result.Yielded yielded) {
+            return new Put(0, false, yielded.rival());
+        }
         return result instanceof Result.Retained retained
                 ? new Put(retained.revision(), retained.followsOther())
                 : new Put(0, false);
