@@ -57,6 +57,13 @@ public final class LoginAuthorizer implements Authorizer {
         return client.rules().parsed(Parsed.class, Parsed::of).rules.rules;
     }
 
+    /** Whether a rule of the login allows publishing or subscribing. */
+    static boolean allowsTopics(Person client) {
+        return !client.rules().isEmpty()
+                && rulesOf(client).stream()
+                        .anyMatch(rule -> rule.allows() && Rule.Actions.BOTH.includes(rule.actions()));
+    }
+
     private static Parsed valid(LoginRules rules) {
         Parsed parsed = rules.parsed(Parsed.class, Parsed::of);
         if (!parsed.fault.isEmpty()) {

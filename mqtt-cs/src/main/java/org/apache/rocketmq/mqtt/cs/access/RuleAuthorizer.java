@@ -47,7 +47,7 @@ public final class RuleAuthorizer implements Authorizer {
     private static final RuleFile NO_FILE = RuleFile.parse("", "", false);
 
     private static final RuleFile NO_STORED = RuleFile.parse(STORED, "", false);
-    private static final RuleSources NO_RULES = new RuleSources(NO_STORED, NO_FILE, true);
+    private static final RuleSources NO_RULES = new RuleSources(NO_STORED, NO_FILE, AclDefault.DENY_IF_NEW);
 
     private final AclDefault otherwise;
     private final boolean skipsSlash;
@@ -257,13 +257,7 @@ public final class RuleAuthorizer implements Authorizer {
     }
 
     private RuleSources sourcesOf(Tenant tenant, RuleFile stored, RuleFile ofFile) {
-        boolean allowsOtherwise = switch (tenant.isDefault() ? otherwise : AclDefault.DENY_IF_NEW) {
-            case ALLOW -> true;
-            case DENY -> false;
-            case DENY_IF_NEW ->
-                stored.rules().rules.isEmpty() && ofFile.rules().rules.isEmpty();
-        };
-        return new RuleSources(stored, ofFile, allowsOtherwise);
+        return new RuleSources(stored, ofFile, tenant.isDefault() ? otherwise : AclDefault.DENY_IF_NEW);
     }
 
     /** Whether a request without a matching rule is allowed. */
@@ -316,7 +310,7 @@ public final class RuleAuthorizer implements Authorizer {
     public boolean mayPublish(Person person, TopicName topic, Qos qos, boolean retain) {
         Tenant tenant = person.tenant();
         RuleSources sources = of(tenant);
-        return (sources.allowByDefault() && sources.isEmpty())
+        return (sources.isEmpty() && sources.allowsRestTo(person))
                 || isAllowed(new AccessRequest.Publish(tenant, person, topic, qos, retain, skipsSlash), sources);
     }
 
@@ -361,7 +355,7 @@ public final class RuleAuthorizer implements Authorizer {
     @Override
     public String ruleAgainst(Person person, String action, String topic, Qos qos) {
         AccessRequest request = AccessRequest.of(person, action, topic, qos, skipsSlash);
-        return (of(request.tenant).allowByDefault() && !hasRules(request.tenant)) || isAllowed(request)
+        return (of(request.tenant).allowsRestTo(person) && !hasRules(request.tenant)) || isAllowed(request)
                 ? ""
                 : causeOfDenial(request);
     }
@@ -400,7 +394,8 @@ public final class RuleAuthorizer implements Authorizer {
 
     private boolean isAllowed(AccessRequest request, RuleSources sources) {
         Rule rule = sources.firstMatch(request);
-        boolean allowed = rule == null ? request.isAllowedWithoutRule(sources.allowByDefault()) : rule.allows();
+        boolean allowed =
+                rule == null ? request.isAllowedWithoutRule(sources.allowsRestTo(request.person)) : rule.allows();
         if (!allowed && LOG.isDebugEnabled()) {
             LOG.debug("client={} is denied: {}", request.person.client(), causeOfDenial(request));
         }

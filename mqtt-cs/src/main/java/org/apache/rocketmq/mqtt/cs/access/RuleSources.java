@@ -7,14 +7,28 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.jspecify.annotations.Nullable;
 
 /** The rules of one tenant at one time. Immutable. */
-record RuleSources(RuleFile stored, RuleFile file, boolean allowByDefault, boolean isEmpty) {
+record RuleSources(RuleFile stored, RuleFile file, AclDefault otherwise, boolean isEmpty) {
 
-    RuleSources(RuleFile stored, RuleFile file, boolean allowByDefault) {
+    RuleSources(RuleFile stored, RuleFile file, AclDefault otherwise) {
         this(
                 stored,
                 file,
-                allowByDefault,
+                otherwise,
                 stored.rules().rules.isEmpty() && file.rules().rules.isEmpty());
+    }
+
+    /** Whether a request without a matching rule is allowed to a client whose login has no rules. */
+    boolean allowByDefault() {
+        return switch (otherwise) {
+            case ALLOW -> true;
+            case DENY -> false;
+            case DENY_IF_NEW -> isEmpty;
+        };
+    }
+
+    /** Once there are rules, the rest is denied. A login that allows some topics has rules too. */
+    boolean allowsRestTo(Person person) {
+        return allowByDefault() && (otherwise == AclDefault.ALLOW || !LoginAuthorizer.allowsTopics(person));
     }
 
     @Nullable
@@ -30,7 +44,7 @@ record RuleSources(RuleFile stored, RuleFile file, boolean allowByDefault, boole
             rule = firstMatch(request);
         }
         return rule == null
-                ? request.isAllowedWithoutRule(allowByDefault) && !request.showsClients()
+                ? request.isAllowedWithoutRule(allowsRestTo(request.person)) && !request.showsClients()
                 : rule.allows() && !isTooWide(rule, request);
     }
 

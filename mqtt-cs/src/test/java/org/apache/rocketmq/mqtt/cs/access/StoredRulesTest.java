@@ -155,6 +155,25 @@ final class StoredRulesTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            DENY_IF_NEW, '',         allow subscribe topic=news/#, false
+            DENY_IF_NEW, allow both, allow subscribe topic=news/#, true
+            DENY_IF_NEW, '',         deny both topic=secret/#,     true
+            DENY_IF_NEW, '',         allow replay topic=news/#,    true
+            ALLOW,       '',         allow subscribe topic=news/#, true
+            """)
+    void aLoginThatAllowsATopicIsDeniedTheRestWhereTheGatewayHasNoRules(
+            AclDefault otherwise, String stored, String ofLogin, boolean isAllowed) {
+        LoginAuthorizer rules = new LoginAuthorizer(stored(otherwise, true, stored));
+        Person login = new Person(PUMP.client(), PUMP.user(), PUMP.address(), LoginRules.of(ofLogin));
+
+        assertThat(rules.mayPublish(login, new TopicName("cars/1"), QOS, false)).isEqualTo(isAllowed);
+        assertThat(rules.maySubscribe(login, new TopicFilter("cars/#"), QOS)).isEqualTo(isAllowed);
+        assertThat(rules.ruleAgainst(login, "publish", "cars/1", QOS).isEmpty()).isEqualTo(isAllowed);
+        assertThat(rules.maySubscribe(login, new TopicFilter("news/#"), QOS)).isTrue();
+    }
+
     /** An exclamation mark stands for a right that the subscription uses. */
     @ParameterizedTest
     @CsvSource(textBlock = """

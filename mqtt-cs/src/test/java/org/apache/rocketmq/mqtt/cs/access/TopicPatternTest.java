@@ -14,6 +14,8 @@ final class TopicPatternTest {
             site/%c/#,    p2p,   site/p2p/car,   false
             site/p%c/#,   2p,    site/p2p/car,   false
             %u/#,         phone, ann/p2p/car,    false
+            /%u/#,        phone, /ann/p2p/car,   false
+            /site/%c/#,   p2p,   /site/p2p/car,  false
             %u/+/car,     phone, ann/p2p/car,    false
             %u/#,         phone, ann/p2p/phone,  true
             %u/#,         phone, ann/door/p2p/a, true
