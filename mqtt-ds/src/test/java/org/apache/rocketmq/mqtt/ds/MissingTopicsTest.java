@@ -78,6 +78,25 @@ final class MissingTopicsTest {
         }
     }
 
+    /** As after a change of {@code skipLeadingSlash}. */
+    @Test
+    void findsARepeatedMessageWhetherOrNotItsLeadingSlashWasSkipped_MQTT_4_3_3_2() throws Exception {
+        String first = "/t" + UUID.randomUUID().toString().replace("-", "");
+        try (TestGateways skipping = new TestGateways();
+                TestGateways others = new TestGateways(TestSettings::withSlashesInDefaultTopic)) {
+            TestGateways.Gateway inOwn = skipping.start("own");
+            TestGateways.Gateway inDefault = others.start("default");
+
+            storeOnce(inDefault, first + "/1", false);
+            storeOnce(inOwn, first + "/1", true);
+            storeOnce(inOwn, first + "/2", false);
+            storeOnce(inDefault, first + "/2", true);
+
+            assertThat(inOwn.meters.count("mqtt_store_searches_found")).isOne();
+            assertThat(inDefault.meters.count("mqtt_store_searches_found")).isOne();
+        }
+    }
+
     private static void storeOnce(TestGateways.Gateway gateway, String topic, boolean isRepeated) {
         assertThat(gateway.server
                         .store()

@@ -37,6 +37,7 @@ public final class TestSettings {
     private Duration sweepInterval = Duration.ofSeconds(30);
     private Duration refreshInterval = Duration.ofSeconds(10);
     private boolean awaitsSlave;
+    private boolean skipsSlash = true;
     private String ownPrefix = "";
     private Set<String> reservedTopics = Set.of();
     private TopicAccess topicAccess = TopicAccess.ALL;
@@ -67,6 +68,11 @@ public final class TestSettings {
 
     TestSettings withoutTopicCreation() {
         createsTopics = false;
+        return this;
+    }
+
+    TestSettings withSlashesInDefaultTopic() {
+        skipsSlash = false;
         return this;
     }
 
@@ -141,7 +147,7 @@ public final class TestSettings {
                 brokerChoice,
                 maxFileLightQueues,
                 false,
-                true,
+                skipsSlash,
                 MAX_NUMBERED_TOPICS,
                 topicAccess,
                 clientIdUse,
