@@ -445,7 +445,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Devices and services do not hear each other
-          description: 'Devices of {{ $labels.instance }} use closed topics ({{ $value }}). mqttctl status names them; run mqttctl topics open NAME.'
+          description: 'Messages of {{ $value }} topics go astray at {{ $labels.instance }}. mqttctl status names them; run mqttctl topics open NAME --bring, or mqttctl topics close NAME.'
           help: docs/operation/operation.md#alerts
 
       - alert: MqttMetadataSlow

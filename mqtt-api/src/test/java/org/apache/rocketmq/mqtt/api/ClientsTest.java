@@ -210,8 +210,22 @@ final class ClientsTest extends TwoGateways {
         checked(one.send("PUT", "/open-topics/meters", ""), "OpenedTopic");
         assertThat(one.send("PUT", "/open-topics/TBW102", "").statusCode()).isEqualTo(400);
 
-        assertThat(one.system.openedTopics).containsExactly("meters");
-        assertThat(two.system.openedTopics).containsExactly("meters");
+        assertThat(one.system.topics.calls).containsExactly("open meters");
+        assertThat(two.system.topics.calls).containsExactly("open meters");
+    }
+
+    @Test
+    void bringsAndClosesATopicOnceAndTellsTheOtherGateways() throws Exception {
+        HttpResponse<String> brought = one.send("PUT", "/open-topics/meters", "{\"bring\":true}");
+        HttpResponse<String> refused = one.send("PUT", "/open-topics/compacted", "{\"bring\":true}");
+        checked(one.send("DELETE", "/open-topics/orders", ""), "OpenedTopic");
+
+        checked(brought, "OpenedTopic");
+        assertThat(brought.body()).contains("follow newer messages", "consumers of MQTT_DEFAULT have");
+        assertThat(refused.statusCode()).isEqualTo(400);
+        assertThat(refused.body()).contains("a compaction topic");
+        assertThat(one.system.topics.calls).containsExactly("bring meters", "close orders");
+        assertThat(two.system.topics.calls).containsExactly("reload", "reload");
     }
 
     @Test

@@ -6,7 +6,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogCounter;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
 import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.port.TopicDecisions;
 import org.apache.rocketmq.mqtt.common.internal.topic.TopicLevels;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -35,7 +35,7 @@ final class FakeSystem implements SystemSource, LocalSubscriptions {
     private final Instant startedAt = Instant.now();
 
     volatile SystemSource.@Nullable OwnStore store;
-    final Set<String> openedTopics = ConcurrentHashMap.newKeySet();
+    final FakeTopicDecisions topics = new FakeTopicDecisions();
     volatile String brokerState = "ok";
     volatile List<Group> groups = List.of();
     volatile List<String> filters = List.of();
@@ -47,10 +47,8 @@ final class FakeSystem implements SystemSource, LocalSubscriptions {
     }
 
     @Override
-    public Optional<CompletionStage<Void>> openTopic(String topic) {
-        return topic.equals("TBW102")
-                ? Optional.empty()
-                : Optional.of(CompletableFuture.completedStage(topic).thenAccept(openedTopics::add));
+    public Optional<TopicDecisions> topics() {
+        return Optional.of(topics);
     }
 
     @Override

@@ -166,7 +166,7 @@ final class TenantIsolationTest extends TwoGateways {
     private static final String OF_CLUSTER = """
             GET /overview, GET /gateways, GET /gateways/{name}, PUT /gateways/{name}/draining,
             DELETE /gateways/{name}/draining, DELETE /brokers/{name}, PUT /open-topics/{name}, GET /charts, GET /cluster, GET /listeners,
-            GET /fronts, DELETE /fronts/{name}, GET /backlog/away,
+            GET /fronts, DELETE /fronts/{name}, GET /backlog/away, DELETE /open-topics/{name},
             GET /settings, GET /tenants, PUT /tenants/{name}, DELETE /tenants/{name},
             PUT /tenants/{name}/suspension, DELETE /tenants/{name}/suspension,
             PUT /tenants/{name}/quotas/{kind}, PUT /tenants/{name}/users/{user}, DELETE /tenants/{name}/users/{user}""";

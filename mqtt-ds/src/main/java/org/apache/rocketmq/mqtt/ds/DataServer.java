@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.internal.port.BrokerProbe;
 import org.apache.rocketmq.mqtt.common.internal.port.LeaseNotices;
 import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.port.TopicAdmission;
+import org.apache.rocketmq.mqtt.common.internal.port.TopicDecisions;
 import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -59,6 +60,9 @@ import org.apache.rocketmq.mqtt.ds.backend.LightQueueDispatcher;
 import org.apache.rocketmq.mqtt.ds.backend.RepeatedSends;
 import org.apache.rocketmq.mqtt.ds.backend.RouteRequestHandler;
 import org.apache.rocketmq.mqtt.ds.backend.TopicFollower;
+import org.apache.rocketmq.mqtt.ds.bring.BringContext;
+import org.apache.rocketmq.mqtt.ds.bring.Bringer;
+import org.apache.rocketmq.mqtt.ds.bring.OperatorDecisions;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterHooks;
@@ -114,6 +118,9 @@ public final class DataServer implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final long TOPIC_RETRY_MILLIS = 200;
 
+    /** Topics are refreshed less often than brokers. */
+    private static final int TOPIC_REFRESH_FACTOR = 3;
+
     private final Host host;
     private final StoreSettings settings;
     private final Scheduler scheduler;
@@ -139,6 +146,7 @@ public final class DataServer implements AutoCloseable {
     private final LayoutAgreement layout;
     private final LmqRetryStore retries;
     private final OrphanedBursts orphans;
+    private final Bringer bringer;
     private final InterestedNodes interestedNodes;
     private final ArrivalExchange arrivals;
     private final MissedMessageSweep sweep;
@@ -152,7 +160,7 @@ public final class DataServer implements AutoCloseable {
      * The metadata that the data server needs.
      *
      * @param routes must have the filters of all stored sessions before {@link #start}
-     * @param bookmarks names with {@code broker/}, {@code buckets/}, {@code feed/}, {@code layout/}, {@code queues/} and
+     * @param bookmarks names with {@code bring/}, {@code broker/}, {@code buckets/}, {@code feed/}, {@code layout/}, {@code queues/} and
      *     {@code topic} are reserved
      */
     public record Metadata(RouteTable routes, Bookmarks bookmarks, RetainedOrder retained, Gateways gateways) {}
@@ -290,6 +298,9 @@ public final class DataServer implements AutoCloseable {
                 meters);
         retries = new LmqRetryStore(store, meters);
         orphans = store.orphanedBursts(bookmarks);
+        bringer = new Bringer(
+                new BringContext(cluster, parents, topics, bookmarks, store.broughtWriter(meters), scheduler, meters),
+                settings.refreshInterval().multipliedBy(TOPIC_REFRESH_FACTOR).plus(sending.storeTimeout()));
         dispatcher = new LightQueueDispatcher(
                 store::dispatch,
                 store.references(),
@@ -314,7 +325,7 @@ public final class DataServer implements AutoCloseable {
                 dispatcher,
                 scheduler,
                 meters);
-        meters.gauge("mqtt_topics_closed_in_use", () -> closedTopicsInUse().size());
+        meters.gauge("mqtt_topics_closed_in_use", () -> undecidedTopics().size());
     }
 
     // The constructor passes the next methods to parts that it creates before the parts which these methods use.
@@ -401,7 +412,7 @@ public final class DataServer implements AutoCloseable {
             startProblem = "the metadata does not return the positions up to which backend messages were read";
             host.await(
                     backend.prepare().thenCompose(listed -> cluster.openTopics().refresh()), START_TIMEOUT);
-            refreshing = scheduler.every(3 * refreshMillis, topics::refresh);
+            refreshing = scheduler.every(TOPIC_REFRESH_FACTOR * refreshMillis, topics::refresh);
             routes.listen(interestedNodes);
             arrivals.start();
             routes.listen(arrivals);
@@ -412,6 +423,7 @@ public final class DataServer implements AutoCloseable {
             tryRightToSend();
             answerRouteRequests();
             gateways.duties().join(OrphanedBursts.DUTY, orphans);
+            gateways.duties().join(Bringer.DUTY, bringer);
             gateways.duties().ready();
         } catch (TimeoutException e) {
             throw new GatewayException(
@@ -671,14 +683,19 @@ public final class DataServer implements AutoCloseable {
         return new FeedLeaseNotices(cluster, this::storeNotices, arrivals, subscribedQueues);
     }
 
-    /** See {@code StrayMessages.problems}. */
-    public List<String> closedTopicsInUse() {
+    /** A sentence for each topic that waits for an operator, or for the copies of its messages. */
+    public List<String> topicProblems() {
+        return Stream.concat(undecidedTopics().stream(), bringer.unfinished().stream())
+                .toList();
+    }
+
+    private List<String> undecidedTopics() {
         return cluster.strays().problems(backend::isSubscribed);
     }
 
-    /** Lets devices reach a topic. Empty if the name is of no topic that they may ever reach. */
-    public Optional<CompletionStage<Void>> openTopic(String topic) {
-        return Optional.of(topic).filter(parents::isOpen).map(topics::open);
+    /** For operators. */
+    public TopicDecisions topicDecisions() {
+        return new OperatorDecisions(cluster, parents, topics, gateways.nodes(), settings.autoCreateTopics());
     }
 
     /** See {@code OpenTopics.warning}. */
@@ -712,6 +729,7 @@ public final class DataServer implements AutoCloseable {
             var _ = routeRequests.end();
         }
         CompletionStage<Void> unusedEnd = orphans.end();
+        var _ = bringer.end();
         backend.close();
         cluster.close();
     }

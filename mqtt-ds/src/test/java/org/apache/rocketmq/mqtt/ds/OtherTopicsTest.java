@@ -40,7 +40,9 @@ import org.apache.rocketmq.mqtt.ds.broker.OpenTopics;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls;
 import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
+import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.format.Brought;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
@@ -116,26 +118,24 @@ final class OtherTopicsTest {
         done(other.start(60_000));
         send(name, "old");
         try (DataServer server = start()) {
-            assertThat(server.closedTopicsInUse()).isEmpty();
+            assertThat(server.topicProblems()).isEmpty();
             try (Subscriber subscriber = Subscriber.to(name + "/#", routes, server)) {
                 send(name, "command");
-                assertThat(server.closedTopicsInUse())
-                        .singleElement()
-                        .asString()
-                        .contains("mqttctl topics open " + name);
+                assertThat(server.topicProblems()).singleElement().asString().contains("mqttctl topics open " + name);
 
-                done(server.openTopic(name).orElseThrow());
+                done(server.topicDecisions().open(name));
                 publish(server, "reading");
 
-                assertThat(server.closedTopicsInUse()).isEmpty();
+                assertThat(server.topicProblems()).isEmpty();
                 await().atMost(30, TimeUnit.SECONDS).untilAsserted(() -> {
                     assertThat(subscriber.payloads()).containsExactlyInAnyOrder("command", "reading");
                     assertThat(messagesIn(name)).isEqualTo(3);
                 });
             }
             assertThat(done(other.openTopics().allows(name))).isTrue();
-            assertThat(server.openTopic("SCHEDULE_TOPIC_XXXX")).isEmpty();
-            assertThat(server.openTopic("a/#")).isEmpty();
+            assertThat(server.topicDecisions().mayReachDevices("SCHEDULE_TOPIC_XXXX"))
+                    .isFalse();
+            assertThat(server.topicDecisions().mayReachDevices("a/#")).isFalse();
         }
     }
 
@@ -153,7 +153,7 @@ final class OtherTopicsTest {
             await().atMost(30, TimeUnit.SECONDS).untilAsserted(() -> {
                 assertThat(subscriber.payloads()).containsExactly("reading", "command");
                 assertThat(meters.discarded("feed_no_address")).isEqualTo(2);
-                assertThat(server.closedTopicsInUse())
+                assertThat(server.topicProblems())
                         .singleElement()
                         .asString()
                         .contains("2 skipped", "topics open " + name, "topics close " + name);
@@ -161,10 +161,10 @@ final class OtherTopicsTest {
             assertThat(meters.count("mqtt_feed_retained")).isZero();
             assertThat(replay(server, name, "command")).containsExactly("reading", "command");
 
-            done(server.openTopic(name).orElseThrow());
+            done(server.topicDecisions().open(name));
             send(name, "broadcast", Map.of());
 
-            assertThat(server.closedTopicsInUse()).isEmpty();
+            assertThat(server.topicProblems()).isEmpty();
             await().atMost(30, TimeUnit.SECONDS)
                     .untilAsserted(
                             () -> assertThat(subscriber.payloads()).containsExactly("reading", "command", "broadcast"));
@@ -192,6 +192,67 @@ final class OtherTopicsTest {
                     return !topics.reachesDevices(record);
                 })
                 .containsExactly("new");
+    }
+
+    @Test
+    void bringsTheMessagesOfTheTimeInWhichATopicWasClosedOnce() throws Exception {
+        done(other.openTopics().start(access));
+        done(other.start(60_000));
+        send(name, "of the service");
+        try (DataServer server = start()) {
+            publish(server, "1");
+            publish(server, "2");
+            done(server.topicDecisions().close(name));
+            assertThat(server.topicProblems()).isEmpty();
+
+            done(server.topicDecisions().openAndBring(name));
+            awaitCopies(server, "1", "2");
+            publish(server, "open");
+            done(server.topicDecisions().close(name));
+            publish(server, "3");
+            assertThat(messagesIn(name)).isEqualTo(4);
+
+            done(server.topicDecisions().openAndBring(name));
+            awaitCopies(server, "1", "2", "3");
+            assertThat(replay(server, name, "3")).containsExactly("of the service", "1", "2", "open", "3");
+            assertThat(done(server.search().ofTopic(new TopicName(name + "/1"), Long.MAX_VALUE, 10))
+                            .entries())
+                    .hasSize(4);
+        }
+    }
+
+    private void awaitCopies(DataServer server, String... payloads) {
+        await().atMost(30, TimeUnit.SECONDS).untilAsserted(() -> {
+            TopicQueues queues = done(other.routes().queues(name)).orElseThrow();
+            QueueAddress ofDevice = Objects.requireNonNull(queues.home((name + "/1").hashCode()));
+            assertThat(done(other.calls().pullLatest(ofDevice, 0, 32, 0)).messages())
+                    .filteredOn(Brought::isCopy)
+                    .allMatch(copy -> copy.getTags().equals(MessageProperties.DEVICE_TAG))
+                    .allMatch(copy -> "device".equals(copy.getProperty(MessageProperties.CLIENT_ID)))
+                    .extracting(copy -> Payload.of(copy.getBody()).utf8())
+                    .containsExactly(payloads);
+            assertThat(server.topicProblems()).isEmpty();
+        });
+    }
+
+    @Test
+    void aRestartDoesNotForgetDivertedMessages() throws Exception {
+        done(other.openTopics().start(access));
+        done(other.start(60_000));
+        send(name, "of the service");
+        try (DataServer server = start()) {
+            publish(server, "reading");
+            await().atMost(30, TimeUnit.SECONDS)
+                    .until(() -> !done(metadata.load("topic-diverted/" + name)).isEmpty());
+        }
+
+        done(other.routes().topics());
+        done(other.openTopics().refresh());
+
+        assertThat(other.strays().problems(topic -> false))
+                .singleElement()
+                .asString()
+                .contains("topics open " + name + " --bring", "topics close " + name);
     }
 
     private void publish(DataServer server, String payload) throws Exception {

@@ -43,6 +43,7 @@ import org.apache.rocketmq.mqtt.launcher.reports.GatewayState;
 import org.apache.rocketmq.mqtt.launcher.storage.DeviceFeatures;
 import org.apache.rocketmq.mqtt.launcher.storage.RocketMqStorage;
 import org.apache.rocketmq.mqtt.launcher.storage.Storage;
+import org.apache.rocketmq.mqtt.launcher.storage.StorageHealth;
 import org.apache.rocketmq.mqtt.launcher.warmup.WarmUp;
 import org.apache.rocketmq.mqtt.meta.client.MemberNetwork;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
@@ -60,6 +61,7 @@ public final class GatewayParts {
     private final GatewayPages pages;
     private final DeviceFeatures devices;
     private final StepBack stepBack;
+    private final StorageHealth health;
 
     /**
      * What a gateway otherwise takes from its machine.
@@ -114,6 +116,7 @@ public final class GatewayParts {
                     around.brokers)));
             Storage storage = own(new RocketMqStorage(
                     data, new Storage.Parts(settings, metadata.routes(), gateways, scheduler, meters, host)));
+            health = storage.health();
             EventPublisher events = own(storage.openEvents(GatewayBeans.figures(around.metrics, metadata)));
             Ports ports = beans.ports(
                     storage.messages(),
@@ -227,6 +230,10 @@ public final class GatewayParts {
     }
 
     /** What {@code /readyz} answers. */
+    public StorageHealth health() {
+        return health;
+    }
+
     public Readiness readiness() {
         return pages.shortReadiness();
     }

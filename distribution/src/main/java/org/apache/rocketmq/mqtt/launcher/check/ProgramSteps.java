@@ -18,6 +18,8 @@ final class ProgramSteps {
                     + " type clientReceipt",
             "read a device's user property user, username or clientid as a property of RocketMQ or a header of AMQP:"
                     + " use mqttUsername and clientId",
+            "send to devices without originMqttTopic, in a topic that a device creates after the upgrade: list it in"
+                    + " openTopics, or run mqttctl topics open NAME",
             "create a forward without --mode: add --mode batched or --mode structured, or it is binary",
             "narrow or replace the filters of a forward or bridge: add --yes or dropWaiting=true, or a change that drops"
                     + " waiting messages is refused",

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.GatewayReport;
 import org.apache.rocketmq.mqtt.api.report.SystemSource;
+import org.apache.rocketmq.mqtt.common.internal.port.TopicDecisions;
 import org.apache.rocketmq.mqtt.ds.capability.Finding.Severity;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
@@ -143,14 +144,13 @@ public record SystemReport(
     }
 
     @Override
-    public Optional<CompletionStage<Void>> openTopic(String topic) {
-        return storage.openTopic(topic);
+    public Optional<TopicDecisions> topics() {
+        return storage.topics();
     }
 
     public Stream<GatewayReport.Warning> warnings() {
         return Stream.concat(
-                ofWebhook(),
-                storage.closedTopicsInUse().stream().map(text -> new GatewayReport.Warning("topic", text)));
+                ofWebhook(), storage.topicProblems().stream().map(text -> new GatewayReport.Warning("topic", text)));
     }
 
     private Stream<GatewayReport.Warning> ofWebhook() {

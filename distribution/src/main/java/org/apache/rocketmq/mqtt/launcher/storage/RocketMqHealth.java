@@ -4,8 +4,8 @@ package org.apache.rocketmq.mqtt.launcher.storage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.port.BrokerProbe;
+import org.apache.rocketmq.mqtt.common.internal.port.TopicDecisions;
 import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
@@ -67,13 +67,13 @@ record RocketMqHealth(DataServer dataServer, List<String> nameServers) implement
     }
 
     @Override
-    public List<String> closedTopicsInUse() {
-        return dataServer.closedTopicsInUse();
+    public List<String> topicProblems() {
+        return dataServer.topicProblems();
     }
 
     @Override
-    public Optional<CompletionStage<Void>> openTopic(String topic) {
-        return dataServer.openTopic(topic);
+    public Optional<TopicDecisions> topics() {
+        return Optional.of(dataServer.topicDecisions());
     }
 
     /** A line for each broker, then a line for each problem. */
@@ -84,7 +84,7 @@ record RocketMqHealth(DataServer dataServer, List<String> nameServers) implement
         dataServer.problems().forEach(problem -> lines.add((problem.isError() ? "ERROR " : "WARN ") + problem.text()));
         dataServer.findings().forEach(finding -> lines.add(finding.level() + " " + finding.text()));
         dataServer.topicWarning().ifPresent(warning -> lines.add("WARN " + warning));
-        closedTopicsInUse().forEach(problem -> lines.add("WARN " + problem));
+        topicProblems().forEach(problem -> lines.add("WARN " + problem));
         return lines;
     }
 }

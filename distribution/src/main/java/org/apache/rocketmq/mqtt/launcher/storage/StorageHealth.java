@@ -3,9 +3,9 @@ package org.apache.rocketmq.mqtt.launcher.storage;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.report.SystemSource;
 import org.apache.rocketmq.mqtt.common.internal.port.BrokerProbe;
+import org.apache.rocketmq.mqtt.common.internal.port.TopicDecisions;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
@@ -56,12 +56,12 @@ public interface StorageHealth {
         return false;
     }
 
-    default List<String> closedTopicsInUse() {
+    default List<String> topicProblems() {
         return List.of();
     }
 
-    /** See {@link SystemSource#openTopic}. */
-    default Optional<CompletionStage<Void>> openTopic(String topic) {
+    /** See {@link SystemSource#topics}. */
+    default Optional<TopicDecisions> topics() {
         return Optional.empty();
     }
 

@@ -120,9 +120,11 @@ final class Commands {
                     .help("deletes a group; members that are connected continue with new messages")
                     .confirmed("Delete ID, with its waiting messages?"),
             Command.put("topics open NAME", "/open-topics/{name}")
+                    .options("bring", "reason")
+                    .help("lets devices reach a RocketMQ topic, and get also its messages without an MQTT topic"),
+            Command.delete("topics close NAME", "/open-topics/{name}")
                     .options("reason")
-                    .help(
-                            "lets devices reach a RocketMQ topic that no gateway has created, or that is younger than a backup"),
+                    .help("keeps devices from a RocketMQ topic; their messages go to the default topic"),
             Command.get("topics", "/topics")
                     .options("prefix", "limit")
                     .columns("topic", "hasChildren", "messagesPerSecond", "subscriptions", "retained.payload")

@@ -34,6 +34,7 @@ record Option(String scope, String name, OptionValue value, String help) {
                     "continues after this client id, or with the value that --sort behind has named"),
             of("after", OptionValue.PAST, "only messages before this time, or older than a duration such as 1h"),
             of("batchSize", NUMBER, "most messages in a request of the mode batched; default: 500"),
+            of("bring", NONE, "copies the earlier messages of devices from the default topic, behind newer ones"),
             in("top rate", "by", oneOf("messages", "bytes"), "what is compared; default: messages"),
             of("by", oneOf("connects", "withoutDisconnect"), "what is compared; default: connects"),
             of("certificateFile", FILE, "the certificate of the bridge, in PEM"),

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.port.TopicDecisions;
 import org.jspecify.annotations.Nullable;
 
 /** The state of this process, and of the brokers and the metadata as it sees them. Safe for any thread. */
@@ -29,8 +30,8 @@ public interface SystemSource {
 
     CompletionStage<List<Member>> members();
 
-    /** Lets devices reach a topic of RocketMQ. Empty if they may never reach one of this name. */
-    Optional<CompletionStage<Void>> openTopic(String topic);
+    /** Empty if the gateway does not use RocketMQ. */
+    Optional<TopicDecisions> topics();
 
     /**
      * Totals since the start.

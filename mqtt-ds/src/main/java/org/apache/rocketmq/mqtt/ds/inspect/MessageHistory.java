@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
+import org.apache.rocketmq.mqtt.ds.format.Brought;
 import org.apache.rocketmq.mqtt.ds.format.GatewayStamp;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
@@ -100,7 +101,7 @@ public record MessageHistory(Cluster cluster, ParentTopics parents, BucketUse bu
 
     private @Nullable Hit hitOfTopic(TopicName topic, Broker broker, MessageExt stored) {
         parents.removeCopiedProperties(stored);
-        return topic.equals(MessageCodec.topicOf(stored)) ? hitOf(broker, stored) : null;
+        return topic.equals(MessageCodec.topicOf(stored)) && !Brought.isCopy(stored) ? hitOf(broker, stored) : null;
     }
 
     private static @Nullable Hit hitOf(Broker broker, MessageExt stored) {

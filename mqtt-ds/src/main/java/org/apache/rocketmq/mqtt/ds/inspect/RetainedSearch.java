@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
+import org.apache.rocketmq.mqtt.ds.format.Brought;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 
@@ -102,6 +103,7 @@ record RetainedSearch(Cluster cluster, ParentTopics parents, boolean isQueuedByP
                 parents.removeCopiedProperties(stored);
                 Message message = MessageCodec.decode(stored);
                 if (message != null
+                        && !Brought.isCopy(stored) // it may be older than the messages before it
                         && message.retain()
                         && !message.payload().isEmpty()
                         && message.topic().equals(topic)) {

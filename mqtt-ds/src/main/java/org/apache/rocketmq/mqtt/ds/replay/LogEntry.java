@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.format.Brought;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 
@@ -32,7 +33,8 @@ record LogEntry(TopicName topic, StoredMessage stored, long queueOffset) {
         for (int number = 0; number < parts.size(); number++) {
             MessageExt part = parts.get(number);
             context.parents.removeCopiedProperties(part);
-            TopicName topic = context.cluster.openTopics().reachesDevices(part) ? MessageCodec.topicOf(part) : null;
+            boolean isForDevices = context.cluster.openTopics().reachesDevices(part) && !Brought.isCopy(part);
+            TopicName topic = isForDevices ? MessageCodec.topicOf(part) : null;
             Message message = topic == null || !isWanted.test(topic) ? null : MessageCodec.decode(part);
             if (topic != null && message != null) {
                 // Receipts are about the first delivery.

@@ -171,6 +171,10 @@ public final class LmqMessageStore implements MessageStore {
         return senders.context().layout();
     }
 
+    public BroughtWriter broughtWriter(Meters meters) {
+        return new BroughtWriter(senders, meters);
+    }
+
     /** For changes of the layout. */
     public LayoutSwitch barrier() {
         return senders.context().barrier();

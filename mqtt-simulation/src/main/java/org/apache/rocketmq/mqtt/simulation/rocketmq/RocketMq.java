@@ -163,7 +163,9 @@ public final class RocketMq {
     }
 
     void lost(StoredMessage message) {
-        onLost.accept(message, message.isLost);
+        if (!message.isBrought()) {
+            onLost.accept(message, message.isLost);
+        }
     }
 
     /** Tells the body of each message that a broker adds to light queues, also by a copy or a reference. */
@@ -189,6 +191,9 @@ public final class RocketMq {
 
     void destroyed(StoredMessage lost, CommitLog remaining) {
         world.note("destroyed: message of " + lost.topic() + " at " + lost.offset());
+        if (lost.isBrought()) {
+            return;
+        }
         Reference reference = Reference.decode(lost.message);
         if (reference == null) {
             // A copy in an internal topic does not replace the message: consumers do not read it.
@@ -200,7 +205,7 @@ public final class RocketMq {
                             || !burst.equals(Reference.idIn(each.message)))
                     .filter(each -> !INTERNAL_TOPICS.contains(Namespaces.local(each.topic()))
                             || INTERNAL_TOPICS.contains(Namespaces.local(lost.topic())))
-                    .filter(each -> Arrays.equals(each.body(), lost.body()))
+                    .filter(each -> !each.isBrought() && Arrays.equals(each.body(), lost.body()))
                     .toList();
             if (copies.isEmpty()) {
                 onDestroyed.accept(lost.body());

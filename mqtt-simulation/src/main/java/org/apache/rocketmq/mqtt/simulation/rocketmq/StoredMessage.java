@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.ds.format.Brought;
 
 /** A record of a commit log. A master and its slave share the object, so identity tells it from a later one at its offset. */
 public final class StoredMessage {
@@ -56,6 +57,16 @@ public final class StoredMessage {
         return message.getBornTimestamp();
     }
 
+    /** Whether the current master lacks it. */
+    public boolean isLost() {
+        return isLost;
+    }
+
+    /** Such a copy is only for the consumers of its topic, and does not replace the message in the default topic. */
+    public boolean isBrought() {
+        return Brought.isCopy(message);
+    }
+
     long offset() {
         return message.getCommitLogOffset();
     }
@@ -68,7 +79,7 @@ public final class StoredMessage {
         return offset() + size();
     }
 
-    long storedMillis() {
+    public long storedMillis() {
         return message.getStoreTimestamp();
     }
 

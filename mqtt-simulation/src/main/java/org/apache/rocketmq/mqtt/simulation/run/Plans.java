@@ -182,6 +182,16 @@ public final class Plans {
                     !faults.isEmpty() && !isSick));
             steps.addAll(ChangeForward.random(changes, BEGIN.plusMillis(latest), millis - latest, faults, false));
         }
+        RandomGenerator opening = new SeededRandom(seed, "opening");
+        if (wanted == null && opening.nextInt(4) == 0) {
+            variant = OpenTopic.addTo(variant);
+            steps.addAll(OpenTopic.random(
+                    opening,
+                    millis,
+                    faults.stream().noneMatch(LayoutChange.class::isInstance),
+                    !variant.keys().containsKey("compatibleWith"),
+                    !faults.isEmpty() && !isSick));
+        }
         if (wanted == null && new SeededRandom(seed, "release").nextBoolean()) {
             variant = new Variant(
                     variant.brokers().stream().map(BrokerSetup::inNextRelease).toList(), variant.keys());

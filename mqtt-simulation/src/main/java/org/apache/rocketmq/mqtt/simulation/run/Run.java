@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -66,6 +67,7 @@ public final class Run {
     private final SortedMap<String, Long> counts = new TreeMap<>();
     private @Nullable BridgeScene bridge;
     private @Nullable ForwardMember forward;
+    private @Nullable OpeningScene opening;
     private @Nullable Clients twins;
 
     private Run(World world, Plan<Variant> plan) {
@@ -122,6 +124,9 @@ public final class Run {
                 .toList();
         Duration end = Duration.ZERO;
         for (Step step : plan.steps()) {
+            if (step instanceof OpenTopic open) {
+                opening = new OpeningScene(open, cluster, faults);
+            }
             world.after(step.at().minus(Plans.BEGIN), () -> perform(step, clients, faults));
             end = Collections.max(List.of(
                     end,
@@ -133,6 +138,11 @@ public final class Run {
         if (!await(() -> faults.isHealed() && cluster.problems().isEmpty())) {
             world.fail("no-recovery", PROGRESS_SECONDS + " s after the last fault: " + cluster.problems());
             return;
+        }
+        if (opening != null) { // its copy can meet a further fault. The findings tell why it does not end
+            var _ = await(() -> Objects.requireNonNull(opening).isSettled()
+                    && faults.isHealed()
+                    && cluster.problems().isEmpty());
         }
         world.note("all faults have healed");
         all.forEach(Clients::calm);
@@ -155,6 +165,10 @@ public final class Run {
                             .mapToLong(each -> each.deliveries.size())
                             .sum());
         }
+        if (opening != null) {
+            findings.addAll(opening.findings());
+            counts.putAll(opening.counts());
+        }
         if (bridge != null) {
             findings.addAll(bridge.findings());
             counts.put("inbound messages of the bridge", (long) bridge.acknowledged());
@@ -176,6 +190,10 @@ public final class Run {
                 bridge = new BridgeScene(added, cluster, clients.history(), faults::disturbances);
                 bridge.begin();
                 forward = bridge.member;
+            }
+            case OpenTopic _ -> {
+                world.note("STEP " + step);
+                Objects.requireNonNull(opening).open(0);
             }
             case AddForward added -> {
                 world.note("STEP " + step);
@@ -244,7 +262,7 @@ public final class Run {
         rocketMq.onDestroyed(history::destroyed, history::entryDestroyed);
         rocketMq.onListed(history::listed);
         rocketMq.onStored(message -> {
-            if (Namespaces.tenantOf(message.topic()).equals(tenant)) {
+            if (Namespaces.tenantOf(message.topic()).equals(tenant) && !message.isBrought()) {
                 stored(message, history);
             }
         });
@@ -294,7 +312,9 @@ public final class Run {
         return failure.kind().equals(Failure.ERROR_LOG)
                 && FAULT_REPORTS.matcher(failure.text()).find()
                 && plan.steps().stream()
-                        .anyMatch(step -> step instanceof Fault && step.at().toNanos() <= failure.nanos());
+                        .anyMatch(step -> (step instanceof Fault
+                                        || (step instanceof OpenTopic open && open.interruption() != null))
+                                && step.at().toNanos() <= failure.nanos());
     }
 
     private static Finding findingOf(Failure failure) {

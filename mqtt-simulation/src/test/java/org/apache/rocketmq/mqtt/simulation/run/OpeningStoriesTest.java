@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.simulation.clients.Action;
+import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
+import org.apache.rocketmq.mqtt.simulation.clients.Content;
+import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
+import org.apache.rocketmq.mqtt.simulation.faults.ServerFault;
+import org.apache.rocketmq.mqtt.simulation.history.Profile;
+import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
+import org.apache.rocketmq.mqtt.simulation.kernel.Step;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class OpeningStoriesTest {
+
+    private static final Profile SENSOR = Profile.of("sensor", Profile.Protocol.MQTT5, 1, Profile.LASTING);
+    private static final Profile PANEL = Profile.of("panel", Profile.Protocol.MQTT5, 0, Profile.LASTING);
+    private static final Profile REPLAY = Profile.of("r0", Profile.Protocol.MQTT5, 2, Profile.LASTING);
+    private static final Duration OPENING = Plans.BEGIN.plusSeconds(5);
+
+    /** More than one step of the copy takes. */
+    private static final int MESSAGES = 210;
+
+    /** The last message comes a second after the opening. */
+    private static long copiesAfter(OpenTopic opening) {
+        List<String> topics = IntStream.range(0, MESSAGES)
+                .mapToObj(i -> OpenTopic.NAME + "/x/" + i % 5)
+                .toList();
+        List<Step> steps = new ArrayList<>(List.of(
+                new ClientStep(Plans.BEGIN, new Action.Subscribe(PANEL, OpenTopic.NAME + "/#", 2, List.of())),
+                new ClientStep(
+                        Plans.BEGIN.plusSeconds(1),
+                        new Action.Publish(SENSOR, new Content(topics, 1, Content.Option.NONE, 0))),
+                opening,
+                new ClientStep(OPENING.plusSeconds(1), new Action.Publish(SENSOR, Content.of(topics.get(0), 2)))));
+        if (opening.interruption() == null) {
+            steps.add(new ClientStep(
+                    OPENING.plusSeconds(30),
+                    new Action.Subscribe(REPLAY, "$s/earliest/" + OpenTopic.NAME + "/#", 2, List.of())));
+        }
+
+        Outcome outcome = Run.of(new Plan<>(1, OpenTopic.addTo(Variant.plain()), steps));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts().get(OpeningScene.INTERRUPTIONS)).isEqualTo(opening.interruption() == null ? 0 : 1);
+        return outcome.counts().get(OpeningScene.COPIES);
+    }
+
+    @Test
+    void anOpeningAloneCopiesNothing() {
+        assertThat(copiesAfter(new OpenTopic(OPENING, true, false, true, null))).isZero();
+    }
+
+    @Test
+    void bringsAlsoWhatAGatewayDivertsBeforeItHearsOfTheOpening() {
+        assertThat(copiesAfter(new OpenTopic(OPENING, false, true, false, null)))
+                .isEqualTo(MESSAGES + 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CRASH", "PAUSE"})
+    void bringsEachMessageOnceAlthoughItsGatewayFails(ServerFault.How how) {
+        assertThat(copiesAfter(new OpenTopic(OPENING, true, true, true, how))).isEqualTo(MESSAGES);
+    }
+}
