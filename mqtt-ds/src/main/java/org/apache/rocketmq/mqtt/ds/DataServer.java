@@ -446,12 +446,17 @@ public final class DataServer implements AutoCloseable {
         host.await(
                 new Retry(new Backoff(TOPIC_RETRY_MILLIS, TOPIC_RETRY_MILLIS), scheduler::after)
                         .until(host.nanos() + START_TIMEOUT.toNanos(), host::nanos)
-                        .run(failures -> topics.readFirstTopics()),
+                        .run(failures -> readFirstTopics()),
                 START_TIMEOUT);
         startProblem = "";
         readingFirstTopics = scheduler.every(refreshMillis, () -> {
-            var _ = topics.readFirstTopics(); // the cluster reports name servers that do not answer
+            var _ = readFirstTopics(); // the cluster reports name servers that do not answer
         });
+    }
+
+    /** Release 2.2.0 keeps these topics closed, so it would not find a repeated message in them. */
+    private CompletionStage<Void> readFirstTopics() {
+        return isUpgraded() ? topics.readFirstTopics() : CompletableFuture.completedStage(null);
     }
 
     /** That tenant's clients and services would share topics with the default tenant. */

@@ -118,10 +118,7 @@ public final class Launch {
         try { // It has no secret, and mqttctl takes the address from it, also for another user with an own token.
             Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString("rw-r--r--"));
         } catch (FileSystemException e) {
-            LOG.info(
-                    "{} keeps the mode of its mount, so other users may need MQTT_ADMIN_URL: {}",
-                    file,
-                    e.toString());
+            LOG.info("{} keeps the mode of its mount, so other users may need MQTT_ADMIN_URL: {}", file, e.toString());
         }
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }

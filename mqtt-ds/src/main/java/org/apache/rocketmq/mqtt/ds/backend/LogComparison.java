@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.backend;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -16,6 +17,7 @@ import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
+import org.apache.rocketmq.mqtt.ds.format.Brought;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
 import org.slf4j.Logger;
@@ -51,8 +53,16 @@ record LogComparison(Cluster cluster, ParentTopics parents, ReferenceStore refer
         if (!references.showsLogOffsets(broker, parent) || !references.showsLogOffsets(broker, stored.getTopic())) {
             return CompletableFuture.completedStage(search.isLaterByClocks());
         }
-        return Stages.invoke(() -> cluster.openTopics().queues(parent))
-                .thenCompose(all -> search.decide(all.map(search::queuesIn).orElse(List.of()), MOST_SEARCHES))
+        // The default topic has the client's message if the parent topic is missing or closed.
+        return Stages.results(Stream.of(parent, parents.defaultBeside(parent))
+                        .distinct()
+                        .map(topic -> Stages.invoke(() -> cluster.openTopics().queues(topic)))
+                        .toList())
+                .thenApply(topics -> topics.stream()
+                        .flatMap(Optional::stream)
+                        .flatMap(all -> search.queuesIn(all).stream())
+                        .toList())
+                .thenCompose(queues -> search.decide(queues, MOST_SEARCHES))
                 .exceptionally(fault -> {
                     LOG.debug("topic={} the clocks choose the retained message: {}", message.topic(), fault.toString());
                     return search.isLaterByClocks();
@@ -132,7 +142,9 @@ record LogComparison(Cluster cluster, ParentTopics parents, ReferenceStore refer
 
         /** The metadata keeps no revision of a removal, so the latest one of a client is taken for it. */
         private boolean isRival(MessageExt candidate) {
-            Message other = MessageCodec.isFromGateway(candidate) && MessageCodec.isRetained(candidate)
+            Message other = MessageCodec.isFromGateway(candidate)
+                            && MessageCodec.isRetained(candidate)
+                            && !Brought.isCopy(candidate)
                     ? MessageCodec.decode(candidate)
                     : null;
             return other != null
