@@ -76,7 +76,7 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
 
         String[] levels = message.topic.split("/", -1);
         Set<String> brokerBy = limits.brokers() > 1 ? limits.brokerBy() : Set.of();
-        return (isOfService ? message.parent() : "")
+        return (isOfService && !message.isInDefaultTopic ? message.parent() : "")
                 + (brokerBy.contains("firstLevel") ? "/" + levels[0] : "")
                 + (brokerBy.contains("device") ? "/" + levels[message.isPrivate() ? levels.length - 1 : 1] : "");
     }

@@ -61,7 +61,8 @@ final class Service {
         }
         message.sent = environment.now();
         environment.process().world().note("service sends m" + message.number + "; " + message.topic);
-        String parent = content.option() == Content.Option.IN_DEFAULT_TOPIC ? "MQTT_DEFAULT" : message.parent();
+        message.isInDefaultTopic = content.option() == Content.Option.IN_DEFAULT_TOPIC;
+        String parent = message.isInDefaultTopic ? "MQTT_DEFAULT" : message.parent();
         return backend.send(
                         !named.isEmpty() && content.amount() > 0 ? "b" : parent,
                         properties,

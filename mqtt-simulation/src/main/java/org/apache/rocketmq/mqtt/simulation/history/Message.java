@@ -57,6 +57,9 @@ public final class Message {
     public boolean empty;
 
     public boolean wantsReceipt;
+
+    /** Whether a service has sent it to the default topic. It then has no order with the messages in its parent. */
+    public boolean isInDefaultTopic;
     /** A service has named its light queues. */
     public boolean namesQueues;
     /** AMQP consumers reject it for good. */
