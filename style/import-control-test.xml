@@ -66,6 +66,7 @@
     <allow pkg="com.google.common"/>
     <!-- Event loops as clients have them, and the connections of a scripted server. -->
     <allow pkg="io.netty.channel"/>
+    <allow class="io.netty.handler.ssl.SslHandler"/>
     <allow pkg="io.netty.util.concurrent"/>
     <subpackage name="webhook">
       <allow pkg="io.cloudevents"/>
