@@ -228,7 +228,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
     /** Completes when messages of backend services that match a subscribed filter are read from now on. */
     public CompletionStage<Void> startReading(TopicFilter filter) {
         Set<String> topics = new LinkedHashSet<>(topicsOf(filter));
-        slashFilters.topicOf(filter).ifPresent(topics::add);
+        topics.addAll(slashFilters.topicsToStart(filter));
         topics.forEach(context.cluster().strays()::onSubscribed);
         return Stages.all(topics.stream().map(levels::check).toList()).thenCompose(checked -> {
             directory.prepareNamespace(topics.iterator().next());

@@ -60,6 +60,17 @@ final class LeadingSlashStoriesTest {
         assertThat(countsOfRun(1)).containsEntry(IN_DEFAULT, 1L).doesNotContainKey(IN_B);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aServiceReachesAFilterThatOtherGatewaysKnowOnlyByItsShape(int gateway) {
+        keys.put(Variant.MOST_ROUTES, "0");
+        at(5_000, new Action.Subscribe(WRITER, "/a/x/0", 1, List.of()));
+        Action command = new Action.Send(content(1, "/b/x/0"));
+        at(8_000, new Action.Subscribe(client("reader", gateway), "/b/#", 1, List.of(command)));
+
+        assertThat(countsOfRun(1)).containsEntry(IN_B, 1L);
+    }
+
     /** Only one broker has the topic, so with one of the two, the messages move to another broker. */
     @ParameterizedTest
     @ValueSource(strings = {"0", "1"})

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend.topic;
 
+import java.util.List;
 import java.util.Optional;
 import org.apache.rocketmq.mqtt.common.model.LeadingSlash;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -43,13 +44,21 @@ public final class SlashFilters implements RouteListener {
     }
 
     /** The further topic that a filter needs now; it can stand for all of a namespace. */
-    public Optional<String> topicOf(TopicFilter filter) {
+    private Optional<String> topicOf(TopicFilter filter) {
         if (!hasBegun || !LeadingSlash.isIn(filter.value())) {
             return Optional.empty();
         }
         return LeadingSlash.hasAnyFirstLevel(filter)
                 ? Optional.of(Namespaces.topicIn(Tenant.of(filter), AgreedStartPoints.ALL))
                 : Optional.of(parents.of(filter.value())).filter(own -> !own.equals(parents.defaultBeside(own)));
+    }
+
+    /** The same with the topic that other gateways read for the filter, if they know only its shape. */
+    public List<String> topicsToStart(TopicFilter filter) {
+        String all = Namespaces.topicIn(Tenant.of(filter), AgreedStartPoints.ALL);
+        return topicOf(filter)
+                .map(own -> queues.lookup().hasSummaries() ? List.of(own, all) : List.of(own))
+                .orElse(List.of());
     }
 
     @Override

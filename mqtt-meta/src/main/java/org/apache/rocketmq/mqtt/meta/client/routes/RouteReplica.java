@@ -12,6 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.LeadingSlash;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -260,7 +262,7 @@ public final class RouteReplica {
     public synchronized void listen(RouteListener listener) {
         listeners.add(listener);
         filters.forEachKey(filter -> call(listener, told -> told.added(new TopicFilter(filter))));
-        summaries.forEachShape(shape -> call(listener, told -> told.added(new TopicFilter(shape))));
+        summaries.forEachShape(shape -> call(listener, told -> told.added(forListeners(shape))));
     }
 
     public synchronized void keepFiltersWhile(Predicate<String> test) {
@@ -343,10 +345,23 @@ public final class RouteReplica {
             return;
         }
         if (row.kind() == Kind.SHAPE) {
-            report(new TopicFilter(row.key()), row.isPresent());
+            report(forListeners(row.key()), row.isPresent());
         } else if (unconfirmed == null) {
             dropSummarized();
         }
+    }
+
+    /**
+     * A shape has lost the level behind a {@link LeadingSlash}, which names the RocketMQ topic. So it stands for any
+     * such level. See {@code LeadingSlashStoriesTest#aServiceReachesAFilterThatOtherGatewaysKnowOnlyByItsShape}.
+     */
+    private static TopicFilter forListeners(String shape) {
+        return new TopicFilter(
+                LeadingSlash.isIn(shape) ? Tenant.of(shape).qualify(withAnyLevel(Tenant.local(shape))) : shape);
+    }
+
+    private static String withAnyLevel(String local) {
+        return local.charAt(1) == '#' ? local : "/+" + local.substring(2);
     }
 
     private void dropSummarized() {
