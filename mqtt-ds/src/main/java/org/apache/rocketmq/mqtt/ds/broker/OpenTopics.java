@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -86,7 +87,7 @@ public final class OpenTopics {
     }
 
     public TopicRecords records() {
-        return latest.get().records();
+        return Objects.requireNonNull(latest.get()).records();
     }
 
     /** False also while that is not known. */

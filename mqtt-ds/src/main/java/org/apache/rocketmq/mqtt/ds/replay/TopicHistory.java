@@ -49,7 +49,7 @@ final class TopicHistory {
     private Set<QueueAddress> listed = Set.of();
     private long refreshes;
 
-    /** The {@code parent} for the replays of a filter. */
+    /** The RocketMQ topic that the replays of a filter read, or the name that stands for all. */
     static String parentOf(TopicFilter filter, ParentTopics parents) {
         return LeadingSlash.hasAnyFirstLevel(filter)
                 ? Namespaces.topicIn(Tenant.of(filter), ALL)
