@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows the RocketMQ topics whose messages miss their readers until an operator opens or closes the topic. Holds an entry for
- * each such topic, and for a limited number of first levels that have no topic yet. Thread-safe.
+ * Knows the RocketMQ topics that an operator must open or close, because messages are skipped or go to the default
+ * topic. Holds an entry for each such topic, and for a limited number of first levels without a topic. Thread-safe.
  */
 public final class StrayMessages {
 
@@ -57,7 +57,7 @@ public final class StrayMessages {
         }
     }
 
-    /** The default topic gets a message of this first level. */
+    /** The default topic has got a message of this first level. */
     public void onDiverted(String topic) {
         if (!diverted.contains(topic)
                 && (diverted.size() < MOST_WITHOUT_TOPIC || routes.listed().contains(topic) || topics.isNamed(topic))) {

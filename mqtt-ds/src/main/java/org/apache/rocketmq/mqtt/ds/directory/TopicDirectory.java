@@ -122,13 +122,13 @@ public final class TopicDirectory {
     public CompletionStage<Void> readFirstTopics() {
         return cluster.firstTopics()
                 .read()
-                .thenRun(() -> cluster.firstTopics().topics().forEach(missing::remove));
+                .thenRun(() -> cluster.firstTopics().topics().forEach(this::forgetMissing));
     }
 
     private void applyDecisions() {
         TopicRecords records = cluster.openTopics().records();
         topics.keySet().removeIf(cluster.openTopics()::isClosed);
-        records.opened().forEach(missing::remove);
+        records.opened().forEach(this::forgetMissing);
         records.opened().forEach(postponed::remove);
     }
 
@@ -224,8 +224,21 @@ public final class TopicDirectory {
         if (own != null || !usesDefault(topic)) {
             return own;
         }
-        cluster.strays().onDiverted(topic);
+        onDiverted(topic);
         return topics.get(defaultBeside(topic));
+    }
+
+    /** A name in {@link #missing} is passed on only when it leaves that set, so that the gateway holds it once. */
+    private void onDiverted(String topic) {
+        if (!missing.contains(topic)) {
+            cluster.strays().onDiverted(topic);
+        }
+    }
+
+    private void forgetMissing(String topic) {
+        if (missing.remove(topic)) {
+            cluster.strays().onDiverted(topic);
+        }
     }
 
     private boolean usesDefault(String topic) {
@@ -254,7 +267,7 @@ public final class TopicDirectory {
             return CompletableFuture.completedStage(own);
         }
         if (usesDefault(topic)) {
-            cluster.strays().onDiverted(topic);
+            onDiverted(topic);
             return resolve(defaultBeside(topic));
         }
         CompletableFuture<TopicQueues> fresh = new CompletableFuture<>();
@@ -366,10 +379,11 @@ public final class TopicDirectory {
 
     private CompletionStage<TopicQueues> useDefault(String topic, Set<String> remembered, String why) {
         if (remembered.size() >= MAX_MISSING) {
+            remembered.forEach(cluster.strays()::onDiverted);
             remembered.clear();
         }
         remembered.add(topic);
-        cluster.strays().onDiverted(topic);
+        onDiverted(topic);
         if (warned.compareAndSet(false, true)) {
             LOG.warn("{}; topic={} stores its messages and those of other missing topics", why, defaultBeside(topic));
         } else {
@@ -400,13 +414,13 @@ public final class TopicDirectory {
         CompletionStage<Void> unusedRefresh =
                 cluster.openTopics().refresh().thenRun(this::applyDecisions).thenRun(cluster.strays()::save);
         if (creations.takeNewRoom()) {
-            missing.clear();
+            missing.forEach(this::forgetMissing);
         }
         if (needsRoom.getAndSet(false) || !missing.isEmpty()) {
             cluster.routes()
                     .topics()
                     .thenAccept(existing -> {
-                        existing.forEach(missing::remove);
+                        existing.forEach(this::forgetMissing);
                         creations.refresh();
                     })
                     .exceptionally(fault -> {

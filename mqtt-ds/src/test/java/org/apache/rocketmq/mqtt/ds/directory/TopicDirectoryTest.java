@@ -312,6 +312,30 @@ final class TopicDirectoryTest {
                 .hasMessageContaining("busy");
     }
 
+    @Test
+    void tellsOfDivertedMessagesWhenTheirTopicAppears() throws Exception {
+        TopicDirectory directory =
+                new TopicDirectory(cluster, TestSettings.topicRules(false), "default", Set.of("default"), meters);
+        TopicQueues shared = done(directory.resolve("default"));
+        names.answers(
+                RequestCode.GET_ROUTEINFO_BY_TOPIC,
+                request -> ScriptedServer.code(ResponseCode.TOPIC_NOT_EXIST, "none"));
+        createsTopics(a);
+        createsTopics(b);
+        list("default");
+        assertThat(done(directory.resolve("late"))).isEqualTo(shared);
+        assertThat(cluster.strays().problems(topic -> false)).isEmpty();
+
+        list("default", "late");
+        directory.refresh();
+
+        await().atMost(20, SECONDS)
+                .untilAsserted(() -> assertThat(cluster.strays().problems(topic -> false))
+                        .singleElement()
+                        .asString()
+                        .contains("topics open late --bring"));
+    }
+
     private void list(String... existing) throws Exception {
         TopicList list = new TopicList();
         list.setTopicList(Set.of(existing));
