@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 
-/** The steps of an upgrade for imported rules, and those of logins. In the rules of EMQX, a {@code deny} with a leading wildcard also covers topics with {@code $}. */
+/**
+ * The steps of an upgrade for imported rules, and for the rules of logins. In the rules of EMQX, a {@code deny} with a
+ * leading wildcard also covers topics with {@code $}.
+ */
 final class EmqxRuleSteps {
 
     private static final Pattern IMPORTED = Pattern.compile("(?ms)^# begin: rules of ([^\\n]+)$(.*?)^# end: ");
@@ -30,7 +33,7 @@ final class EmqxRuleSteps {
             steps.add(
                     "in the rules of a login in the form of EMQX, a deny of # now covers the topics that begin with $."
                             + " If clients need such a topic, allow it before that deny");
-            steps.add("a login whose rules allow a topic is now denied the rest, also where the gateway has no rules."
+            steps.add("a login that allows a topic is now denied the rest, also where the gateway has no rules."
                     + " If its clients need other topics, store the rule allow both");
         }
         return steps;
