@@ -62,7 +62,7 @@ final class StaleReceiptsTest {
         ReceiptDesk desk = new ReceiptDesk(
                 timetable,
                 new ReceiptDesk.Settings("receipts", Duration.ofMinutes(1), 10),
-                new QueueDirectory(lag, false),
+                new QueueDirectory(lag, false, () -> true),
                 (name, key) -> "a." + key,
                 "gateway",
                 new CountingMeters(),

@@ -86,17 +86,12 @@ record StoredRules(Map<Tenant, String> byTenant, boolean areNew) {
         }
         byTenant.forEach((tenant, text) -> text.lines()
                 .flatMap(line -> RuleText.userIn(line).stream())
-                .filter(user -> isLogin(user, tenant))
+                .filter(user -> Tenants.isTypedLogin(user, tenant, byTenant::containsKey))
                 .findFirst()
                 .ifPresent(login -> steps.add("a stored rule of the tenant " + tenant + " names the login "
                         + PlainText.of(login, '?') + ", and so concerns no user. Write it for the name after the colon,"
                         + " within that tenant; until then, the list cannot be saved again")));
         return List.copyOf(steps);
-    }
-
-    private boolean isLogin(String user, Tenant typedIn) {
-        Tenant named = Tenants.prefixOf(user);
-        return !named.isDefault() && byTenant.containsKey(named) && (typedIn.isDefault() || typedIn.equals(named));
     }
 
     private static String namesOf(List<Tenant> tenants) {

@@ -17,7 +17,7 @@ record RuleSources(RuleFile stored, RuleFile file, AclDefault otherwise, boolean
                 stored.rules().rules.isEmpty() && file.rules().rules.isEmpty());
     }
 
-    /** Whether a request without a matching rule is allowed to a client whose login has no rules. */
+    /** Whether a request is allowed if no rule matches. Ignores the rules of logins: see {@link #allowsRestTo}. */
     boolean allowByDefault() {
         return switch (otherwise) {
             case ALLOW -> true;

@@ -56,7 +56,7 @@ final class UserLookup {
                 .build();
     }
 
-    /** Has the connections checked of the users whose line is gone, or has another hash. */
+    /** Starts a check of a user's connections if the file has lost that user, or has a new hash. */
     void fileChanged(Users before) {
         Set<String> changed = new HashSet<>();
         for (String name : before.names()) {

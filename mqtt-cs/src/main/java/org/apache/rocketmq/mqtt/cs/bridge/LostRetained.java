@@ -100,10 +100,10 @@ final class LostRetained {
     }
 
     private boolean isMissing(Message local) {
+        ForwardContent content = new ForwardContent(forward);
         return local.revision() <= lastRevision
                 && writes.mayLackAtServer(local.topic())
-                && (Forward.sessionOf(forward.name()).equals(local.publisher())
-                        || new ForwardContent(forward).mayCross(local));
+                && (content.isInbound(local) || content.mayCross(local));
     }
 
     private void report(Message local, Answer answer) {

@@ -196,12 +196,8 @@ final class MissedRetained implements RemoteClient.Listener {
 
     /** Whether it was published here, and the other server gets no copy of it. */
     private boolean mayBeOnlyHere(Message present) {
-        return !Forward.sessionOf(forward.name()).equals(present.publisher()) && !isOutbound(present);
-    }
-
-    private boolean isOutbound(Message local) {
-        return new ForwardContent(forward).mayCross(local)
-                && forward.filters().stream().anyMatch(filter -> filter.matches(local.topic()));
+        ForwardContent content = new ForwardContent(forward);
+        return !content.isInbound(present) && !(content.mayCross(present) && content.matches(present));
     }
 
     /** The value here may be newer, and still wait for the bridge. */

@@ -195,8 +195,9 @@ final class Succession {
     }
 
     /**
-     * No rule protects the direct messages of a session, so the new login needs the holder's other rights. If some of these name the client id, only those count: a device with a
-     * new user name keeps them, and loses the rights that name its old user.
+     * No rule protects the direct messages of a session, so the new login needs the holder's other rights. If some
+     * rights name the client ID, only those count. A device with a new user name keeps those, but loses the rights
+     * that name its old user.
      * See {@code SuccessionTest#directMessagesNeedTheOtherRightsOfTheHolder}.
      */
     private CompletionStage<Boolean> mayReadDirectQueue(Person next, Person holder, SessionOwner asking) {
@@ -228,7 +229,7 @@ final class Succession {
                         isAllowed ? mayReadSubscriptions(session, next, holder, asking) : completedStage(false));
     }
 
-    /** The tokens of a fleet may share a name. Its subscriptions then tell whose session it is, if it has any. */
+    /** The tokens of a fleet may share a user name, so only subscriptions show the owner of a stored session. */
     private CompletionStage<Boolean> needsOtherRights(
             Occupied session, Person next, Person holder, SessionOwner asking) {
         boolean isSameUser = next.user().equals(holder.user());

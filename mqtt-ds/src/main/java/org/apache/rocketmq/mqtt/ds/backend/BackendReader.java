@@ -300,7 +300,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
         }
         return Tenant.local(filter).startsWithWildcard()
                 ? Set.of(Namespaces.topicIn(Tenant.of(filter), AgreedStartPoints.ALL))
-                : new LinkedHashSet<>(List.of(parent, parents.defaultBeside(parent)));
+                : new LinkedHashSet<>(parents.withDefault(parent));
     }
 
     /** Ends all assignments and waits a short time for messages that are being handled. */

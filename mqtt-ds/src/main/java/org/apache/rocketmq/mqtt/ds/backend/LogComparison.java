@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.ds.backend;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -24,9 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a service's retained message is later than that of a client. Their times come from a broker and from a
- * gateway, whose clocks can differ by more than lies between a command and its answer. So it looks for the client's message
- * among the latest ones at the service's broker, and the log decides. If it is not there, the clocks do. Any thread.
+ * Decides whether a service's retained message is later than that of a client. One has the time of a broker, and the
+ * other that of a gateway. These clocks can differ by more than the time between a command and its answer. So this
+ * class searches the latest messages of the service's broker for the client's message, and compares log offsets. It
+ * compares the times only if it does not find that message. Any thread.
  *
  * @param isQueuedByPublisher whether the messages of an MQTT topic can be in any consume queue
  */
@@ -54,12 +54,10 @@ record LogComparison(Cluster cluster, ParentTopics parents, ReferenceStore refer
             return CompletableFuture.completedStage(search.isLaterByClocks());
         }
         // The default topic has the client's message if the parent topic is missing or closed.
-        return Stages.results(Stream.of(parent, parents.defaultBeside(parent))
-                        .distinct()
+        return Stages.found(parents.withDefault(parent).stream()
                         .map(topic -> Stages.invoke(() -> cluster.openTopics().queues(topic)))
                         .toList())
                 .thenApply(topics -> topics.stream()
-                        .flatMap(Optional::stream)
                         .flatMap(all -> search.queuesIn(all).stream())
                         .toList())
                 .thenCompose(queues -> search.decide(queues, MOST_SEARCHES))

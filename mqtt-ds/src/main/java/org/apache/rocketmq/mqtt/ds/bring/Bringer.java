@@ -70,7 +70,7 @@ public final class Bringer implements Duties.Duty {
                 context.owner());
     }
 
-    /** A sentence for each topic whose first pass has not ended, or whose last pass has failed. Any thread. */
+    /** A sentence for each topic that is in its first pass, or has failed in its last one. Any thread. */
     public List<String> unfinished() {
         Rounds held = rounds;
         return held == null

@@ -49,7 +49,7 @@ public record TopicRecords(Map<String, Long> bookmarks, Set<String> opened, Set<
         return bookmarks.getOrDefault(BRING + topic, 0L);
     }
 
-    /** The sorted topics whose diverted messages are still to be copied. */
+    /** The topics that still wait for copies of their diverted messages, sorted. */
     public List<String> toBring() {
         return with(BRING, bookmarks).stream()
                 .filter(topic -> bringRequest(topic) > bookmarks.getOrDefault(BROUGHT + topic, 0L))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.directory;
 
+import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -29,11 +30,6 @@ public record ParentTopics(String defaultTopic, Set<String> reserved, Set<String
         closed = Set.copyOf(closed);
     }
 
-    /** Always skips a leading slash. */
-    public ParentTopics(String defaultTopic, Set<String> reserved, Set<String> closed) {
-        this(defaultTopic, reserved, closed, () -> true);
-    }
-
     /** The topic for a new message. */
     public String toStore(TopicName topic) {
         return LeadingSlash.isIn(topic.value()) && !skipsSlash.getAsBoolean()
@@ -59,6 +55,12 @@ public record ParentTopics(String defaultTopic, Set<String> reserved, Set<String
     /** The default topic in the namespace of another topic. */
     public String defaultBeside(String topic) {
         return Namespaces.topicIn(tenantOf(topic), defaultTopic);
+    }
+
+    /** A topic, and then the default topic beside it if that is another one. */
+    public List<String> withDefault(String topic) {
+        String other = defaultBeside(topic);
+        return topic.equals(other) ? List.of(topic) : List.of(topic, other);
     }
 
     /** The gateway's own topics can have a namespace, too. */

@@ -31,11 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record QueueDirectory(RouteTable routes, boolean hasPrivateP2p, BooleanSupplier skipsSlash) {
 
-    /** Always skips a leading slash. */
-    public QueueDirectory(RouteTable routes, boolean hasPrivateP2p) {
-        this(routes, hasPrivateP2p, () -> true);
-    }
-
     /**
      * For several questions about one message. If the upgrade ended between them, the message could be in the queues of
      * both its subscribers and its addressee, or in none. See {@code QueueDirectoryTest#decidesOnceForAMessage}.
@@ -75,7 +70,7 @@ public record QueueDirectory(RouteTable routes, boolean hasPrivateP2p, BooleanSu
         return check.passes(message, found) ? now.withDirectQueue(message.topic(), queues) : null;
     }
 
-    /** The client whose direct queue gets the messages of a topic. */
+    /** The client that a p2p topic addresses; null for other topics. */
     public @Nullable ClientId addresseeOf(TopicName topic) {
         return LeadingSlash.addresseeOf(topic, skipsSlash.getAsBoolean());
     }

@@ -114,7 +114,7 @@ public final class MessageCodec {
     }
 
     /**
-     * The form for services, whose body has only those MQTT properties that are too large for RocketMQ. Gateways read it
+     * The form for services: MQTT properties are in the body only if they are too large for RocketMQ. Gateways read it
      * from format 7 on. It may have no {@linkplain Encoded#hasRoomForQueues room for light queues}.
      */
     public static Encoded encodeForServices(Message message, String uniqueKey) {

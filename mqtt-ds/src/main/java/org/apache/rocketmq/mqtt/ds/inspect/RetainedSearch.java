@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.ds.inspect;
 
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +43,7 @@ record RetainedSearch(Cluster cluster, ParentTopics parents, boolean isQueuedByP
         String parent = parents.of(topic);
         CompletionStage<List<Candidate>> all = CompletableFuture.completedStage(new ArrayList<>());
         // The default topic has the messages from times when the parent topic was not used.
-        for (String each : new LinkedHashSet<>(List.of(parent, parents.defaultBeside(parent)))) {
+        for (String each : parents.withDefault(parent)) {
             all = all.thenCompose(found -> cluster.openTopics()
                     .queues(each)
                     .thenCompose(queues -> queues.isEmpty()

@@ -15,7 +15,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.host.FairShares;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
@@ -212,7 +211,7 @@ public final class LogReplays implements Replays, AutoCloseable {
     private List<String> withDefaults(Collection<String> topics) {
         return topics.stream()
                 .sorted()
-                .flatMap(topic -> Stream.of(topic, context.parents.defaultBeside(topic)))
+                .flatMap(topic -> context.parents.withDefault(topic).stream())
                 .distinct()
                 .toList();
     }

@@ -8,7 +8,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
@@ -113,15 +112,15 @@ final class TopicHistory {
     private CompletionStage<List<QueueAddress>> readableInNamespace() {
         Tenant tenant = context.parents.tenantOf(parent);
         return context.cluster.openTopics().list().thenCompose(open -> {
-            List<CompletableFuture<List<QueueAddress>>> found = open.stream()
+            List<CompletionStage<List<QueueAddress>>> found = open.stream()
                     .filter(topic -> context.parents.isOpen(topic)
                             && context.parents.tenantOf(topic).equals(tenant))
                     .sorted()
-                    .map(topic -> readable(topic).toCompletableFuture())
+                    .map(this::readable)
                     .toList();
-            return Stages.all(found)
-                    .thenApply(done -> found.stream()
-                            .flatMap(each -> each.join().stream())
+            return Stages.results(found)
+                    .thenApply(lists -> lists.stream()
+                            .flatMap(List::stream)
                             .filter(queue -> !context.cluster.routes().isCompacted(queue.topic()))
                             .toList());
         });

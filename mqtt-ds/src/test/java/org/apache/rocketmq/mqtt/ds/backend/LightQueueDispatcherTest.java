@@ -45,7 +45,7 @@ final class LightQueueDispatcherTest {
                 return CompletableFuture.failedStage(new GatewayException(why, "away"));
             },
             new FakeLightQueues(Brokers.named("a")),
-            new QueueDirectory(new InMemoryRoutes(), false),
+            new QueueDirectory(new InMemoryRoutes(), false, () -> true),
             (queue, broker, position, content, source) -> {},
             topic -> true,
             new RepeatedSends(

@@ -1087,9 +1087,10 @@ final class QueueDispatcherTest {
         sources.forEach(each -> each.held.clear());
         lightQueues.dropRequests();
         repeats = newRepeats();
-        QueueDirectory queues = new QueueDirectory(routes, false);
+        QueueDirectory queues = new QueueDirectory(routes, false, () -> true);
         RoutedMessageHandler handler = new RoutedMessageHandler(
-                new ServiceTopics(new ParentTopics("default", Set.of(), Set.of()), Set.of(), stored -> true),
+                new ServiceTopics(
+                        new ParentTopics("default", Set.of(), Set.of(), () -> true), Set.of(), stored -> true),
                 queues,
                 new LightQueueDispatcher(
                         lightQueues,

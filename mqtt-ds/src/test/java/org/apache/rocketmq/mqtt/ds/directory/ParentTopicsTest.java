@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 final class ParentTopicsTest {
 
-    private final ParentTopics parents = new ParentTopics("MQTT_DEFAULT", Set.of("MQTT_DISPATCH"), Set.of());
+    private final ParentTopics parents =
+            new ParentTopics("MQTT_DEFAULT", Set.of("MQTT_DISPATCH"), Set.of(), () -> true);
 
     @Test
     void usesTheFirstLevelIfItIsAValidName() {
@@ -50,7 +51,7 @@ final class ParentTopicsTest {
     @Test
     void aTenantHasItsOwnNamespace() {
         ParentTopics closing =
-                new ParentTopics("MQTT_DEFAULT", Set.of("MQTT_DISPATCH"), Set.of("orders", "acme%archive"));
+                new ParentTopics("MQTT_DEFAULT", Set.of("MQTT_DISPATCH"), Set.of("orders", "acme%archive"), () -> true);
         Tenant acme = new Tenant("acme");
 
         assertThat(closing.of(acme.qualify("orders/1"))).isEqualTo("acme%orders");

@@ -44,9 +44,11 @@ final class QueueDirectoryTest {
         routes.add(all).toCompletableFuture().join();
         TopicName addressed = new TopicName("first/p2p/device");
 
-        assertThat(new QueueDirectory(routes, false).queuesFor(addressed)).containsExactly(LmqNames.of(all));
-        assertThat(new QueueDirectory(routes, true).queuesFor(addressed)).isEmpty();
-        assertThat(new QueueDirectory(routes, true).queuesFor(new TopicName("first/p2p")))
+        assertThat(new QueueDirectory(routes, false, () -> true).queuesFor(addressed))
+                .containsExactly(LmqNames.of(all));
+        assertThat(new QueueDirectory(routes, true, () -> true).queuesFor(addressed))
+                .isEmpty();
+        assertThat(new QueueDirectory(routes, true, () -> true).queuesFor(new TopicName("first/p2p")))
                 .containsExactly(LmqNames.of(all));
     }
 
@@ -70,7 +72,7 @@ final class QueueDirectoryTest {
     void needsNoMetadataForAClientOfThisGateway() {
         LaggingRoutes routes = new LaggingRoutes(new InMemoryRoutes());
         routes.onlyListed = new ClientId("own");
-        QueueDirectory queues = new QueueDirectory(routes, false);
+        QueueDirectory queues = new QueueDirectory(routes, false, () -> true);
 
         assertThat(queues.lacksAddressee(new TopicName("a/p2p/own"))).isFalse();
         assertThat(queues.lacksAddressee(new TopicName("a/p2p/other"))).isTrue();

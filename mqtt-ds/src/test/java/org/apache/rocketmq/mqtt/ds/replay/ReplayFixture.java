@@ -72,7 +72,7 @@ abstract class ReplayFixture {
     ReplayContext newContext() {
         return new ReplayContext(
                 cluster,
-                new ParentTopics("default", Set.of(), Set.of()),
+                new ParentTopics("default", Set.of(), Set.of(), () -> true),
                 new ReplaySettings(1, 1_000, 100, 0),
                 MemoryBudget.ofGateway(0, meters),
                 () -> 0,

@@ -86,9 +86,9 @@ final class DroppedEntriesTest {
             new TestSettings(server.address()).build().forSending(),
             cluster,
             new LmqMessageStore.Directories(
-                    new ParentTopics("default", Set.of(), Set.of()),
+                    new ParentTopics("default", Set.of(), Set.of(), () -> true),
                     new TopicDirectory(cluster, TestSettings.topicRules(false), "default", Set.of(), meters),
-                    new QueueDirectory(routes, false),
+                    new QueueDirectory(routes, false, () -> true),
                     Buckets.inOwnQueues(),
                     new RecentBursts(),
                     nodes),

@@ -90,9 +90,9 @@ final class MessagesInFlightTest {
                 new TestSettings(names.address()).clientIdUse(use).build().forSending(),
                 cluster,
                 new LmqMessageStore.Directories(
-                        new ParentTopics("default", Set.of(), Set.of()),
+                        new ParentTopics("default", Set.of(), Set.of(), () -> true),
                         new TopicDirectory(cluster, TestSettings.topicRules(false), "default", Set.of(), meters),
-                        new QueueDirectory(routes, false),
+                        new QueueDirectory(routes, false, () -> true),
                         Buckets.inOwnQueues(),
                         new RecentBursts(),
                         nodes),

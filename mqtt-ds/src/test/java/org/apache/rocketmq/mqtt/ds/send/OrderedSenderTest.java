@@ -124,7 +124,7 @@ final class OrderedSenderTest {
         BrokerCalls calls = Brokers.silent();
         return new SendContext(
                 loops,
-                new ParentTopics("default", Set.of(), Set.of()),
+                new ParentTopics("default", Set.of(), Set.of(), () -> true),
                 new TopicDirectory(cluster, TestSettings.topicRules(false), "default", Set.of(), meters),
                 calls,
                 new BatchSender(calls.sends(), loops, 1_000),

@@ -343,7 +343,7 @@ final class SendAttemptsTest {
                 new SenderKey(parent, new TopicName(parent + "/1"), new ClientId("pump")),
                 new SendContext(
                         loops,
-                        new ParentTopics("default", Set.of(), Set.of()),
+                        new ParentTopics("default", Set.of(), Set.of(), () -> true),
                         topics,
                         calls,
                         new BatchSender(calls.sends(), loops, never),

@@ -16,7 +16,7 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator opens a topic whose messages have gone to the default topic.
+ * Messages go to the default topic until an operator opens their own topic.
  *
  * @param exists whether a service has created the topic before the first message. Otherwise it is over the limit
  * @param tellsOthers whether the other gateways hear of it before their next refresh

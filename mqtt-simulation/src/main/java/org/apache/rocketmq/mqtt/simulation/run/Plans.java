@@ -45,7 +45,7 @@ public final class Plans {
     /** The load also meets its return. */
     private static final int AFTER_SICKNESS_MILLIS = 3_000;
 
-    /** The last digits of the seeds whose topics can begin with a slash. */
+    /** Topics can begin with a slash if the seed ends with one of these digits. */
     private static final Set<Integer> ENDS_WITH_SLASHES = Set.of(3, 4, 6);
 
     /** When a run has further groups of the metadata. */

@@ -29,8 +29,7 @@ public record FileLogins(Predicate<Tenant> isTenant) {
     }
 
     private boolean isLogin(String user) {
-        Tenant named = Tenants.prefixOf(user);
-        return !named.isDefault() && isTenant.test(named);
+        return Tenants.isTypedLogin(user, Tenant.DEFAULT, isTenant);
     }
 
     private static IllegalArgumentException refusal(String place, String login, String command) {

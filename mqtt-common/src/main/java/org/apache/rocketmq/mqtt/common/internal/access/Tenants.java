@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
@@ -157,9 +158,14 @@ public final class Tenants {
      * @param qualified with the tenant of the operator's request
      */
     public @Nullable Tenant ofTypedLogin(String qualified) {
-        Tenant own = Tenant.of(qualified);
-        Tenant named = ofPrefix(Tenant.local(qualified));
-        return own.isDefault() || own.equals(named) ? named : null;
+        String user = Tenant.local(qualified);
+        return isTypedLogin(user, Tenant.of(qualified), named -> find(named) != null) ? prefixOf(user) : null;
+    }
+
+    /** The rule of {@link #ofTypedLogin}, for callers that know the tenants from another source. */
+    public static boolean isTypedLogin(String user, Tenant typedIn, Predicate<Tenant> isTenant) {
+        Tenant named = prefixOf(user);
+        return !named.isDefault() && isTenant.test(named) && (typedIn.isDefault() || typedIn.equals(named));
     }
 
     /** Like {@link #ofPrefix}, also for a deleted tenant, and with the default one in place of null. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ForwardChange(Forward before, Forward after, boolean isUpgrading) {
 
-    /** False if the change keeps all messages, whichever wait. */
+    /** False if the change can drop no message, so that no count is needed. */
     public boolean mayDrop() {
         return before.filters().stream().anyMatch(filter -> droppedIn(filter).isPresent());
     }

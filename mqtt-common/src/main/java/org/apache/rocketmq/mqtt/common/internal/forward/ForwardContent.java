@@ -51,12 +51,13 @@ public record ForwardContent(Forward forward) {
                 : (broker, run) -> run.isOrdinary() ? MessageRule.Verdict.TAKEN : byHead.test(broker, run);
     }
 
-    private boolean matches(Message message) {
+    /** Whether a present filter matches the topic. */
+    public boolean matches(Message message) {
         return forward.filters().stream().anyMatch(filter -> filter.matches(message.topic()));
     }
 
     /** Whether this bridge has brought the message. */
-    private boolean isInbound(Message message) {
+    public boolean isInbound(Message message) {
         return Forward.sessionOf(forward.name()).equals(message.publisher());
     }
 

@@ -49,16 +49,19 @@ public final class SlashFilters implements RouteListener {
             return Optional.empty();
         }
         return LeadingSlash.hasAnyFirstLevel(filter)
-                ? Optional.of(Namespaces.topicIn(Tenant.of(filter), AgreedStartPoints.ALL))
+                ? Optional.of(allTopicsOf(filter))
                 : Optional.of(parents.of(filter.value())).filter(own -> !own.equals(parents.defaultBeside(own)));
     }
 
     /** The same with the topic that other gateways read for the filter, if they know only its shape. */
     public List<String> topicsToStart(TopicFilter filter) {
-        String all = Namespaces.topicIn(Tenant.of(filter), AgreedStartPoints.ALL);
         return topicOf(filter)
-                .map(own -> queues.lookup().hasSummaries() ? List.of(own, all) : List.of(own))
+                .map(own -> queues.lookup().hasSummaries() ? List.of(own, allTopicsOf(filter)) : List.of(own))
                 .orElse(List.of());
+    }
+
+    private static String allTopicsOf(TopicFilter filter) {
+        return Namespaces.topicIn(Tenant.of(filter), AgreedStartPoints.ALL);
     }
 
     @Override

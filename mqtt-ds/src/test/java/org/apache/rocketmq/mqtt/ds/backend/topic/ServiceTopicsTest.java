@@ -27,7 +27,7 @@ final class ServiceTopicsTest {
     void routesFromOtherTopicsOnlyWhatIsMeantForDevices(
             String feedTopic, String topic, String properties, boolean isRouted) {
         ServiceTopics topics = new ServiceTopics(
-                new ParentTopics("default", Set.of(), Set.of()),
+                new ParentTopics("default", Set.of(), Set.of(), () -> true),
                 feedTopic == null ? Set.of() : Set.of(feedTopic),
                 stored -> true);
         MessageExt message = new MessageExt();
