@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.launcher.config.ClusterSecret;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.config.Settings.MetadataChoice;
@@ -110,11 +111,11 @@ record DurableState(
         Path folder = choice.nodeDirectory().resolve("meta-tls");
         Set<List<String>> withTls = new HashSet<>();
         try {
-            TlsFiles derived = choice.secret().orElseThrow().tls(folder, choice.members());
+            ClusterSecret secret = choice.secret().orElseThrow();
+            TlsFiles derived = secret.tls(folder, choice.members());
             for (List<String> members : choice.groups()) {
-                Path mark = folder.resolve("group-" + choice.groups().indexOf(members));
                 if (new MemberSearch(members, derived, host)
-                        .await(mark, choice.patience())
+                        .await(secret, choice.keepsWayBack(), choice.patience())
                         .isPresent()) {
                     withTls.add(members);
                 } else {

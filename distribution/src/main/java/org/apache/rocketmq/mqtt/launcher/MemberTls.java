@@ -46,6 +46,7 @@ final class MemberTls {
     }
 
     private final MetaSettings settings;
+    private final Optional<ClusterSecret> secret;
     private final Path file;
     private final @Nullable TlsFiles derived;
     private final PartitionSurvey plain;
@@ -59,6 +60,7 @@ final class MemberTls {
                 .filter(member -> !member.equals(settings.self()))
                 .toList();
         this.settings = settings;
+        this.secret = secret;
         this.file = settings.directory().resolve(MemberFiles.LINKS);
         this.stage = read(settings.directory());
         this.derived =
@@ -116,7 +118,23 @@ final class MemberTls {
         if (stage == Stage.PLAIN) {
             return overTls != null && !plain.run().hasLeader() && overTls.run().hasLeader();
         }
-        return plain.run().hasAnswer() && (overTls == null || !overTls.run().hasLeader());
+        PartitionSurvey.Result withoutTls = plain.run();
+        return withoutTls.hasAnswer()
+                && (overTls == null || !overTls.run().hasLeader())
+                && (stage == Stage.STOPPED || isProven(withoutTls));
+    }
+
+    /**
+     * A new member must not follow a stranger, because it would then vouch for the missing TLS itself. Without the
+     * secret, it cannot do that. See {@code MemberTlsTest#newMemberDoesNotFollowAHostWithoutTheSecret}.
+     */
+    private boolean isProven(PartitionSurvey.Result withoutTls) {
+        return secret.isEmpty() || plain.provesSecret(withoutTls, secret.get().own());
+    }
+
+    /** Empty if the member has TLS. */
+    List<String> secretsToProve() {
+        return isPlain() ? secret.map(ClusterSecret::accepted).orElse(List.of()) : List.of();
     }
 
     /** Returns the settings for a new start of the member. */

@@ -54,8 +54,7 @@ final class SeparateMember implements AutoCloseable {
         this.tls = tls;
         this.meters = meters;
         this.host = host;
-        this.member = LocalMember.start(chosen, settings.listen(), host);
-        member.member().measure(meters);
+        this.member = startMember(chosen);
         this.removals = RemovalsAtStart.ofMember(chosen, host);
         this.thread = host.newScheduler("mqtt-meta-tls");
         this.calmAt = host.nanos();
@@ -78,6 +77,15 @@ final class SeparateMember implements AutoCloseable {
         SeparateMember started = new SeparateMember(settings, tls, chosen, meters, host);
         started.warning().ifPresent(LOG::warn);
         started.thread.every(WATCH_MILLIS, () -> started.watch(tls));
+        return started;
+    }
+
+    private LocalMember startMember(MetaSettings chosen) {
+        LocalMember started = LocalMember.start(chosen, settings.listen(), host);
+        started.member().measure(meters);
+        if (tls != null) {
+            started.member().proveSecrets(tls.secretsToProve());
+        }
         return started;
     }
 
@@ -114,8 +122,7 @@ final class SeparateMember implements AutoCloseable {
         removals.close();
         member.close();
         try {
-            member = LocalMember.start(changed, settings.listen(), host);
-            member.member().measure(meters);
+            member = startMember(changed);
             removals = RemovalsAtStart.ofMember(changed, host);
         } catch (StartException e) {
             LOG.error("the member cannot start anew: {}", e.getMessage());

@@ -9,7 +9,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,6 +40,7 @@ import org.springframework.util.FileSystemUtils;
 final class MemberTlsTest {
 
     private static final String SECRET = "the secret of a test";
+    private static final ClusterSecret OWN = new ClusterSecret(SECRET, "");
     private static final Map<String, String> WITHOUT_SECRET = Map.of("MQTT_CLUSTER_SECRET", "");
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
@@ -62,7 +62,7 @@ final class MemberTlsTest {
     void newMemberAnswersOnlyToTheSecret() throws Exception {
         startReady(0);
 
-        assertThat(search(SECRET).await(folder.resolve("mark"), PATIENCE)).isPresent();
+        assertThat(hasTls()).isTrue();
         assertThat(new PartitionSurvey(addresses, null, host).run().silent()).isEqualTo(addresses);
         assertThatThrownBy(() -> search("another secret of a test").ask())
                 .isInstanceOf(ConfigurationException.class)
@@ -76,7 +76,7 @@ final class MemberTlsTest {
         startReady(0);
         TlsFiles other = new ClusterSecret(SECRET, "").tls(folder.resolve("other"), List.of("other.example:8081"));
 
-        assertThat(new MemberSearch(addresses, other, host).await(folder.resolve("mark"), PATIENCE))
+        assertThat(new MemberSearch(addresses, other, host).await(OWN, false, PATIENCE))
                 .isPresent();
     }
 
@@ -85,7 +85,7 @@ final class MemberTlsTest {
         start(0, Map.of("MQTT_OTHER_CLUSTER_SECRET", "the next secret of a test"));
         TlsFiles next = new ClusterSecret("the next secret of a test", SECRET).tls(folder.resolve("next"), addresses);
 
-        assertThat(new MemberSearch(addresses, next, host).await(folder.resolve("mark"), PATIENCE))
+        assertThat(new MemberSearch(addresses, next, host).await(OWN, false, PATIENCE))
                 .isPresent();
     }
 
@@ -131,19 +131,32 @@ final class MemberTlsTest {
     }
 
     @Test
-    void gatewayThatHasSeenTlsRefusesMembersWithoutIt() throws Exception {
-        Path mark = folder.resolve("mark");
-        startReady(0);
-        assertThat(search(SECRET).await(mark, PATIENCE)).isPresent();
-        stop(0);
-        FileSystemUtils.deleteRecursively(home(0));
+    void gatewayAcceptsMembersWithoutTlsOnlyIfTheyHaveItsSecretOrTheWayBackIsOpen() throws Exception {
         beginWithEarlierRelease();
-        startReady(0);
+        start(0, Map.of("MQTT_CLUSTER_SECRET", "the secret of a stranger"));
+        awaitReady();
 
-        assertThatThrownBy(() -> search(SECRET).await(mark, Duration.ZERO))
-                .hasMessageContainingAll("had TLS before", mark.toString());
-        Files.delete(mark);
-        assertThat(search(SECRET).await(mark, PATIENCE)).isEmpty();
+        assertThatThrownBy(() -> search(SECRET).await(OWN, false, Duration.ZERO))
+                .hasMessageContaining("do not prove that they have this clusterSecret");
+        assertThat(search(SECRET).await(OWN, true, PATIENCE)).isEmpty();
+
+        stop(0);
+        start(0, Map.of("MQTT_CLUSTER_SECRET", "the former secret of a test", "MQTT_OTHER_CLUSTER_SECRET", SECRET));
+        assertThat(hasTls()).isFalse();
+    }
+
+    @Test
+    void newMemberDoesNotFollowAHostWithoutTheSecret() throws Exception {
+        beginWithEarlierRelease();
+        start(0, WITHOUT_SECRET);
+        awaitReady();
+        addresses.addAll(List.of(FreePorts.address(), FreePorts.address()));
+
+        assertThat(new MemberTls(settings(1, Map.of()).member(), Optional.of(OWN), host).othersDiffer())
+                .isFalse();
+        assertThat(new MemberTls(settings(2, Map.of()).member(), Optional.empty(), host).othersDiffer())
+                .as("a member that cannot vouch for the host")
+                .isTrue();
     }
 
     @Test
@@ -227,8 +240,7 @@ final class MemberTlsTest {
     }
 
     private boolean hasTls() throws Exception {
-        Optional<TlsFiles> found = search(SECRET).await(folder.resolve("mark"), PATIENCE);
-        return found.isPresent();
+        return search(SECRET).await(OWN, false, PATIENCE).isPresent();
     }
 
     private MemberSearch search(String secret) throws IOException {

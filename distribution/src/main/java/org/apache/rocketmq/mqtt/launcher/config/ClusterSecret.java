@@ -26,6 +26,10 @@ public record ClusterSecret(String own, String other) {
                 .map(secret -> new ClusterSecret(secret, checked.get(ClusterKeys.OTHER_SECRET)));
     }
 
+    public List<String> accepted() {
+        return other.isEmpty() ? List.of(own) : List.of(own, other);
+    }
+
     /** Writes the key and the certificates to a folder. The certificate is valid for the hosts of the members. */
     public TlsFiles tls(Path folder, List<String> members) throws IOException {
         TlsFiles derived = SecretCertificate.write(folder, own, members);

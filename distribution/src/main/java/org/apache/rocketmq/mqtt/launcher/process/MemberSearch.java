@@ -2,16 +2,15 @@
 package org.apache.rocketmq.mqtt.launcher.process;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.launcher.config.ClusterSecret;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.PartitionSettings;
 import org.apache.rocketmq.mqtt.meta.member.PartitionSurvey;
@@ -24,7 +23,8 @@ public final class MemberSearch {
 
     /** What an operator does about a group without TLS. */
     public static final String REMEDY =
-            "give each member the clusterSecret of the gateways. When the upgrade is finished,"
+            "give each member the clusterSecret of the gateways: without it, they start only with compatibleWith=6."
+                    + " When the upgrade is finished,"
                     + " stop all gateways, then all members, and start them again: docs/operation/cluster.md";
 
     private static final Duration PAUSE = Duration.ofMillis(500);
@@ -81,42 +81,39 @@ public final class MemberSearch {
      * Waits for a leader, for a gateway. A single member may still follow the others, but the leader has a majority.
      * Empty if the group has no TLS.
      *
-     * @param mark a file that tells that this gateway has met the group with TLS. From then on, a host without the
-     *     secret cannot pass for a member of an earlier release
+     * @param keepsWayBack whether the members may be of 2.2.0, which cannot prove that they have the secret
      * @throws ConfigurationException if all members have another secret
      * @throws GatewayException of category RETRY if there is no leader in time
      */
-    public Optional<TlsFiles> await(Path mark, Duration patience) throws IOException, InterruptedException {
+    public Optional<TlsFiles> await(ClusterSecret secret, boolean keepsWayBack, Duration patience)
+            throws InterruptedException {
         long deadline = host.nanos() + patience.toNanos();
-        boolean needsTls = Files.exists(mark);
         while (true) {
             PartitionSurvey.Result found = overTls.run();
             if (found.hasLeader()) {
-                if (!needsTls) {
-                    AtomicFile.write(mark, new byte[0]);
-                }
                 return Optional.of(derived);
             }
             if (found.untrusted().size() == members.size()) {
                 throw new ConfigurationException(refusal(found));
             }
-            boolean isPlain = plain.run().hasLeader();
-            if (isPlain && !needsTls) {
+            PartitionSurvey.Result withoutTls = plain.run();
+            if (withoutTls.hasLeader() && (keepsWayBack || plain.provesSecret(withoutTls, secret.own()))) {
                 return Optional.empty();
             }
             if (host.nanos() - deadline >= 0) {
                 throw new GatewayException(
-                        Category.RETRY, "no leader in " + patience.toMillis() + " ms: " + why(found, isPlain, mark));
+                        Category.RETRY,
+                        withoutTls.hasLeader()
+                                ? "the members answer without TLS, and do not prove that they have this clusterSecret"
+                                        + " (expected: members of 3.0.0 with the clusterSecret of the gateways; or"
+                                        + " compatibleWith=6 during the upgrade)"
+                                : "no leader in " + patience.toMillis() + " ms: " + why(found));
             }
             host.sleep(PAUSE);
         }
     }
 
-    private static String why(PartitionSurvey.Result found, boolean isPlain, Path mark) {
-        if (isPlain) {
-            return "the members answer without TLS, but had TLS before (expected: members with TLS; if you have restored"
-                    + " a backup from before the upgrade, delete " + mark + ")";
-        }
+    private static String why(PartitionSurvey.Result found) {
         if (!found.untrusted().isEmpty()) {
             return refusal(found);
         }

@@ -16,6 +16,7 @@ public sealed interface MemberRequest {
             .add(2, PollRoutes.class, Codec.SMALL, QUERY)
             .add(3, AwaitRoutes.class, Codec.SMALL, Codec.NUMBER)
             .add(4, ConfirmLeader.class)
+            .add(5, ProveSecret.class, Codec.BLOCK)
             .codec();
 
     /** Answers a query immediately. */
@@ -29,4 +30,8 @@ public sealed interface MemberRequest {
 
     /** Answers with the current term if this member leads, and fails otherwise. */
     record ConfirmLeader() implements MemberRequest {}
+
+    /** Answers with a {@link SecretProof}. A member of 2.2.0 fails this request. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record ProveSecret(byte[] challenge) implements MemberRequest {}
 }

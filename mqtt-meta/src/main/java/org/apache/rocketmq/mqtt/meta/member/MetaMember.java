@@ -336,6 +336,11 @@ public final class MetaMember implements AutoCloseable {
         return partition != null;
     }
 
+    /** For a member without TLS; see {@link SecretProof}. */
+    public void proveSecrets(List<String> secrets) {
+        replica.secretsToProve = List.copyOf(secrets);
+    }
+
     public boolean knowsLeader() {
         return running().map(division -> division.getInfo().getLeaderId()).isPresent();
     }

@@ -225,10 +225,28 @@ public final class PartitionAdminClient {
 
     /** Lets a member answer from what it has, also if it does not lead. */
     Answer query(String address, RaftGroupId partition, Query query) throws IOException {
-        byte[] request = MemberRequest.CODEC.encode(new MemberRequest.RunQuery(query));
-        RaftClientReply reply =
-                send(address, partition, RaftClientRequest.staleReadRequestType(RaftMembers.ANY_INDEX), request);
-        return MetaCodec.ANSWER.decode(reply.getMessage().getContent().asReadOnlyByteBuffer());
+        return MetaCodec.ANSWER.decode(read(address, partition, new MemberRequest.RunQuery(query)));
+    }
+
+    /** Whether a member gives a {@link SecretProof}. */
+    boolean provesSecret(String address, RaftGroupId partition, String secret) {
+        byte[] challenge = new byte[SecretProof.CHALLENGE_BYTES];
+        host.secrets().nextBytes(challenge);
+        try {
+            byte[] answer = read(address, partition, new MemberRequest.ProveSecret(challenge));
+            return SecretProof.isRight(answer, challenge, secret);
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.debug("no proof of the secret from member={}", address, e);
+            return false;
+        }
+    }
+
+    private byte[] read(String address, RaftGroupId partition, MemberRequest request) throws IOException {
+        RaftClientRequest.Type type = RaftClientRequest.staleReadRequestType(RaftMembers.ANY_INDEX);
+        return send(address, partition, type, MemberRequest.CODEC.encode(request))
+                .getMessage()
+                .getContent()
+                .toByteArray();
     }
 
     Reply write(String leader, RaftGroupId partition, Entry entry) throws IOException {

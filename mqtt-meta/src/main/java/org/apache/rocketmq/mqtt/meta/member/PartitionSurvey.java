@@ -101,6 +101,13 @@ public final class PartitionSurvey {
                 PartitionAdminClient.present(answers));
     }
 
+    /** Whether one of the members that have answered without TLS has this secret; see {@link SecretProof}. */
+    public boolean provesSecret(Result result, String secret) {
+        return result.partitions().entrySet().stream()
+                .anyMatch(each -> partitionAdmin.provesSecret(
+                        each.getKey(), each.getValue().id(), secret));
+    }
+
     /**
      * Asks the leader that a result names, without joining.
      *

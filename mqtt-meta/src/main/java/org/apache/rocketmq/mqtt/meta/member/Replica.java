@@ -67,6 +67,9 @@ public final class Replica implements AutoCloseable {
     private final Host host;
     private final QueryThreads readers;
 
+    /** Empty unless this is a separate member without TLS. */
+    volatile List<String> secretsToProve = List.of();
+
     public Replica(Member owner, Scheduler scheduler, Host host) {
         this.owner = owner;
         this.host = host;
@@ -152,6 +155,9 @@ public final class Replica implements AutoCloseable {
                     .map(CompletableFuture::completedFuture)
                     .orElseGet(() -> answerAsync(now.query()))
                     .thenApply(MetaCodec.ANSWER::encode);
+        }
+        if (request instanceof MemberRequest.ProveSecret(byte[] challenge)) {
+            return CompletableFuture.completedFuture(SecretProof.answer(challenge, secretsToProve));
         }
         long term = owner.leadingTerm();
         // the library also answers on followers, but only the leader knows the progress of all nodes

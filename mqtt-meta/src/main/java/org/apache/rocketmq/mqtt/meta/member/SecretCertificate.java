@@ -25,7 +25,7 @@ public final class SecretCertificate {
     private static final String PURPOSE = "rocketmq-mqtt metadata TLS 1";
 
     /** Every host that connects gets the public key, and can test guesses with it. All nodes need the same number. */
-    private static final int ITERATIONS = 100_000;
+    static final int ITERATIONS = 100_000;
 
     private SecretCertificate() {}
 

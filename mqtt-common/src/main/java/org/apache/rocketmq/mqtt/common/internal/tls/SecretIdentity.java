@@ -76,11 +76,16 @@ public record SecretIdentity(PrivateKey key, X509Certificate certificate, X509Ce
         return der(IP_ADDRESS, address.getAddress());
     }
 
-    /** The JDK computes the public key only while it generates a pair. */
-    private static KeyPair keyPair(String purpose, int iterations, String secret) throws GeneralSecurityException {
-        byte[] seed = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512")
+    /** The 32 bytes that derive from a secret; the parameters are those of {@link #derive}. */
+    public static byte[] seed(String purpose, int iterations, String secret) throws GeneralSecurityException {
+        return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512")
                 .generateSecret(new PBEKeySpec(secret.toCharArray(), ascii(purpose), iterations, SEED_BITS))
                 .getEncoded();
+    }
+
+    /** The JDK computes the public key only while it generates a pair. */
+    private static KeyPair keyPair(String purpose, int iterations, String secret) throws GeneralSecurityException {
+        byte[] seed = seed(purpose, iterations, secret);
         KeyPairGenerator generator = KeyPairGenerator.getInstance(ALGORITHM);
         generator.initialize(NamedParameterSpec.ED25519, new Seed(seed));
         KeyPair pair = generator.generateKeyPair();
