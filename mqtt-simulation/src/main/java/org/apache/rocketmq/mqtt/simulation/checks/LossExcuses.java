@@ -48,7 +48,15 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
                         .filter(other -> other != message && other.retain && other.topic.equals(message.topic))
                         .filter(other ->
                                 other.origin != Message.Origin.SERVICE || !other.brokers.equals(message.brokers))
-                        .anyMatch(other -> !isCertainlyEarlier(other, message));
+                        .anyMatch(other -> !isCertainlyEarlier(other, message) && mayBeUnread(message, other.sent));
+    }
+
+    /** A message that a gateway has read is delivered, and no later one can supersede it. */
+    private boolean mayBeUnread(Message ofService, long time) {
+        long readBy = Math.max(ofService.due(), ofService.acknowledged) + Checks.PROMPT;
+        return time <= readBy
+                || (causes.noWorker(ofService.due(), readBy).isPresent()
+                        && causes.noWorker(time - Checks.PROMPT, time).isPresent());
     }
 
     /** Each attempt of a client retains its message again. Clocks count in whole milliseconds. */

@@ -55,6 +55,23 @@ class MessageChecksTest {
                 .containsEntry("lost excused: BROKER_LOST_MESSAGE", 1L);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, true", "10, false"})
+    void onlyAMessageThatIsRetainedSoonSupersedesThatOfAService(int secondsLater, boolean isExcused) {
+        Connection client = story.subscriber("a/+", 1);
+        Message command = story.history.newMessage(Message.Origin.SERVICE, "service", "a/1", 1);
+        command.retain = true;
+        command.sent = story.history.now();
+        command.acknowledged = story.history.now();
+        story.store(command);
+        story.pass(secondsLater);
+        Message state = story.publish("a/1", 1);
+        state.retain = true;
+        story.deliver(state, client);
+
+        assertThat(story.findings().contains("lost")).isEqualTo(!isExcused);
+    }
+
     @Test
     void owesQos0OnlyToTheConnectionOfItsTime() {
         Connection client = story.subscriber("a/+", 1);
