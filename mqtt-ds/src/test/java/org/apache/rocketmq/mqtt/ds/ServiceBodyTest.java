@@ -42,7 +42,7 @@ final class ServiceBodyTest {
     void theBodyIsThePayloadUnlessThePropertiesAreTooLargeForRocketMq() throws Exception {
         assertThat(publish(EnumSet.allOf(Feature.class)))
                 .extracting(stored -> new String(stored.getBody(), UTF_8).equals("21.5"))
-                .containsExactly(true, true, true, false, false, false, true);
+                .containsExactly(true, true, true, true, true, false, true);
     }
 
     @Test

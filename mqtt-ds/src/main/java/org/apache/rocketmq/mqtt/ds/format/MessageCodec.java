@@ -51,8 +51,16 @@ public final class MessageCodec {
 
     private MessageCodec() {}
 
-    /** The properties and the body of a RocketMQ message, without the names of light queues. */
-    public record Encoded(Map<String, String> properties, Payload body) {
+    /**
+     * The properties and the body of a RocketMQ message, without the names of light queues.
+     *
+     * @param hasRoomForQueues false only after {@link #encodeForServices}, for large properties of MQTT 5.0
+     */
+    public record Encoded(Map<String, String> properties, Payload body, boolean hasRoomForQueues) {
+
+        public Encoded(Map<String, String> properties, Payload body) {
+            this(properties, body, true);
+        }
 
         /** Replaces the unique key by a hash of the given key: 128 bits in hex, as long as RocketMQ's own keys. */
         public String assignKey(String key) {
@@ -64,11 +72,6 @@ public final class MessageCodec {
         /** Lets the message have the id that its receipts name. */
         public void assignId(ReceiptRequest receipt) {
             GatewayStamp.put(properties, Reference.keyOf(receipt.messageId()));
-        }
-
-        /** False only after {@link #encodeForServices}, for large properties of MQTT 5.0. */
-        public boolean hasRoomForQueues() {
-            return Mqtt5PropertyWriter.leavesRoomForQueues(properties);
         }
 
         public boolean isAtMostOnce() {
@@ -163,7 +166,8 @@ public final class MessageCodec {
         properties.put(
                 MessageProperties.DIGEST,
                 CopiedProperties.digest(topic, message.retain(), isJustPayload ? null : body));
-        return new Encoded(properties, Payload.of(body));
+        return new Encoded(
+                properties, Payload.of(body), !isForServices || Mqtt5PropertyWriter.leavesRoomForQueues(properties));
     }
 
     private static void putPublisher(String client, Message message, Map<String, String> properties) {

@@ -56,6 +56,18 @@ record Publication(
         return sends.size() > 1;
     }
 
+    /**
+     * Whether each light queue gets this message from the same {@link OrderedSender} as the earlier message. A copy has
+     * another sender than its original, so it could overtake an earlier original, and a later original could overtake it.
+     * See {@code PublisherSequenceTest#aCopyDoesNotOvertakeAnOriginalOfItsTopic_MQTT_4_6_0_5}.
+     */
+    boolean hasSendersOf(Publication earlier) {
+        return original().sender().equals(earlier.original().sender())
+                && hasCopies() == earlier.hasCopies()
+                && (!hasCopies()
+                        || original().queues().equals(earlier.original().queues()));
+    }
+
     /** A message with a route request must name its light queues itself, for a gateway that finds it. */
     boolean fitsNoBurst() {
         return hasCopies() || RouteRequest.isAttachedTo(original().outgoing().properties);

@@ -64,8 +64,8 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
     /** Null until this publisher has had enough messages at once for a burst. */
     private @Nullable WindowRefill refill;
 
-    /** The sender of the messages that are being stored, if further messages may follow them without a wait. */
-    private @Nullable SenderKey openSender;
+    /** The last message that is being stored, if further messages may follow it without a wait. */
+    private @Nullable Publication open;
 
     /** Null if the other gateways know of all stored messages. */
     private @Nullable CompletionStage<Void> knownToPeers;
@@ -272,7 +272,7 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
     private void beginBurst(List<Publication> burst) {
         beginStep();
         burst.forEach(each -> waiting.removeFirst());
-        openSender = null;
+        open = null;
         if (knownToPeers == null) {
             lastQueues = burst.get(0).queues();
             // A burst has A for one queue and then B for another. A later message for the queue of A could overtake B
@@ -309,7 +309,7 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
      */
     private boolean mustWait(Publication next) {
         return storing > 0
-                ? !next.original().sender().equals(openSender) || senders.prefersBurst(next)
+                ? open == null || !next.hasSendersOf(open) || senders.prefersBurst(next)
                 : knownToPeers != null && !next.queues().equals(lastQueues);
     }
 
@@ -348,9 +348,7 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
         // A repeated message may be found without its light queues, which then get a copy from another sender. A later
         // message that followed it into this sender would be stored before that copy.
         // (DroppedEntriesTest#theNextMessageWaitsForTheCopyOfOneWhoseBurstHasNoReference_MQTT_4_6_0_5)
-        openSender = next.original().outgoing().mayBeStored()
-                ? null
-                : next.original().sender();
+        open = next.original().outgoing().mayBeStored() ? null : next;
         lastQueues = (knownToPeers == null && storing == 0) || next.queues().equals(lastQueues) ? next.queues() : null;
         beginStep();
         senders.store(next)
@@ -374,6 +372,7 @@ final class PublisherSequence extends LoopWorkers.Worker<Publication> {
     private void stored(List<Publication> step, @Nullable Throwable fault) {
         CompletionStage<Void> known = senders.arrivals().whenKnownToPeers(queuesOf(step));
         storing--;
+        open = storing == 0 ? null : open;
         knownToPeers = known == null ? knownToPeers : known;
         if (fault != null) {
             List<Publication> dropped = List.copyOf(waiting);

@@ -48,22 +48,20 @@ record Senders(
     /** See {@link Content#stream}: announcing to this gateway's own subscribers never fails. */
     static final long OWN_STREAM = 0;
 
-    /** Gives the message a new unique key, and leaves room for its light queues. */
+    /** For a message that only gateways read. Gives it a new unique key, and leaves room for its light queues. */
     MessageCodec.Encoded encode(Message message) {
-        String key = cluster.calls().newKey();
-        if (hasPropertiesForServices(message)) {
-            MessageCodec.Encoded encoded = MessageCodec.encodeForServices(message, key);
-            if (encoded.hasRoomForQueues()) {
-                return encoded;
-            }
-        }
-        return MessageCodec.encode(message, key);
+        return MessageCodec.encode(message, cluster.calls().newKey());
     }
 
-    /** A gateway of format 6 would not deliver escaped properties, so they stay in the body until the upgrade is finished. */
-    private boolean hasPropertiesForServices(Message message) {
+    /**
+     * For the message in its parent topic, which may have no room for light queues. A gateway of format 6 would not
+     * deliver escaped properties, so they stay in the body until the upgrade is finished.
+     */
+    MessageCodec.Encoded encodeForServices(Message message) {
         return !message.properties().equals(PublishProperties.NONE)
-                && context.nodes().allSupport(Feature.FORMAT_7);
+                        && context.nodes().allSupport(Feature.FORMAT_7)
+                ? MessageCodec.encodeForServices(message, cluster.calls().newKey())
+                : encode(message);
     }
 
     /** Prepares a message for some light queues. Its time to be stored begins now. */

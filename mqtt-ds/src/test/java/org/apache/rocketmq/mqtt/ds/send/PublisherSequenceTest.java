@@ -35,6 +35,7 @@ import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -69,6 +70,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A pump publishes while another gateway is slow to confirm its notices. The payload of each message is its name. A
@@ -261,6 +264,29 @@ final class PublisherSequenceTest {
 
         done(Stages.all(List.of(first, second)));
         assertThat(sent).containsExactly("A", "B");
+    }
+
+    /** Large properties leave no room for light queues, so subscribers get a copy. */
+    @ParameterizedTest
+    @CsvSource({"0, 20000, ABB", "20000, 0, AAB"})
+    void aCopyDoesNotOvertakeAnOriginalOfItsTopic_MQTT_4_6_0_5(int first, int second, String expected)
+            throws Exception {
+        refused = "A";
+        CompletionStage<Void> earlier = publishWithContentType("A", first);
+        await().atMost(20, SECONDS).until(() -> meters.count("mqtt_store_retries") > 0);
+
+        CompletionStage<Void> later = publishWithContentType("B", second);
+        storeOther();
+        assertThat(sent).isEmpty();
+
+        refused = "";
+        done(Stages.all(List.of(earlier, later)));
+        assertThat(String.join("", sent)).isEqualTo(expected);
+    }
+
+    private CompletionStage<Void> publishWithContentType(String name, int length) {
+        return store.append(message("a/2", name, Qos.AT_MOST_ONCE, PUMP)
+                .with(new PublishProperties(false, 0, "x".repeat(1 + length), null, null, List.of())));
     }
 
     @Test
@@ -482,14 +508,17 @@ final class PublisherSequenceTest {
     }
 
     private RemotingCommand stored(List<byte[]> bodies) {
-        if (bodies.stream().anyMatch(body -> refused.equals(new String(body, StandardCharsets.UTF_8)))) {
+        List<String> payloads = bodies.stream()
+                .map(body -> new String(body, StandardCharsets.UTF_8).replaceFirst("^\\{.*}", ""))
+                .toList();
+        if (!refused.isEmpty() && payloads.contains(refused)) {
             whenRefused.run();
             return ScriptedServer.code(ResponseCode.SYSTEM_BUSY, "[OVERLOAD]system busy");
         }
         List<String> ids = new ArrayList<>();
-        for (byte[] body : bodies) {
-            if (body.length == 1) {
-                sent.add(new String(body, StandardCharsets.UTF_8));
+        for (String payload : payloads) {
+            if (payload.length() == 1) {
+                sent.add(payload);
             }
             ids.add(String.format("7F00000100002A9F%016X", logEnd.getAndAdd(100)));
         }
