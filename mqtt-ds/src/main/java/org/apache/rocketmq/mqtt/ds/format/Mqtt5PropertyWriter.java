@@ -129,7 +129,12 @@ final class Mqtt5PropertyWriter {
 
     /** RocketMQ drops empty values, and separates properties by control characters. Its proxy refuses all of these. */
     private static boolean needsEscape(String value) {
-        return value.isEmpty() || value.chars().anyMatch(Character::isISOControl);
+        for (int i = 0; i < value.length(); i++) {
+            if (Character.isISOControl(value.charAt(i))) {
+                return true;
+            }
+        }
+        return value.isEmpty();
     }
 
     /** Gson escapes only the control characters below the space. */
