@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The first seeds, and some with rare situations. */
 final class SeedsTest {
     /** {@code .ci/run} goes on with the next seeds, in a JVM with the optimizing compiler. */
-    private static final int SEEDS = 10;
+    private static final int SEEDS = 4;
 
     static LongStream seeds() {
         return LongStream.rangeClosed(1, SEEDS);
