@@ -15,8 +15,8 @@
 
   <properties>
     <version.file>${project.build.outputDirectory}/org/apache/rocketmq/mqtt/launcher/version.properties</version.file>
-    <!-- More than two cores have, because these tests wait for servers a third of their time. -->
-    <tests.at.once>3</tests.at.once>
+    <!-- More than two cores have, because these tests wait for servers half of their time. -->
+    <tests.at.once>4</tests.at.once>
   </properties>
 
   <dependencies>
@@ -553,6 +553,10 @@
           <name>slow</name>
         </property>
       </activation>
+      <properties>
+        <!-- These tests start several servers each. -->
+        <tests.at.once>3</tests.at.once>
+      </properties>
       <dependencies>
         <dependency>
           <!-- Only so that their files are there before: tests start them as processes. -->

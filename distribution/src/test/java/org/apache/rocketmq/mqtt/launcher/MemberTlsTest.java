@@ -99,6 +99,7 @@ final class MemberTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void earlierMemberGetsTlsOnlyAtAFullStopAfterTheUpgrade() throws Exception {
         beginWithEarlierRelease();
         startReady(0);
@@ -118,6 +119,7 @@ final class MemberTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void earlierMemberWithoutTheSecretSurvivesAFullStopAndSaysWhatItLacks() throws Exception {
         beginWithEarlierRelease();
         startReady(0);

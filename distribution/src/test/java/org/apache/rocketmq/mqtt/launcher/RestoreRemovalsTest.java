@@ -59,6 +59,7 @@ final class RestoreRemovalsTest {
     }
 
     @Test
+    @Tag("slow")
     void theFirstStartRemovesThemAgainAlsoAfterASecondRestore() throws Exception {
         Path tokens = home.resolve("conf/api-tokens");
         AtomicFile.writeSecret(tokens, ("script viewer " + Token.hashOf("of-the-file") + "\n").getBytes(UTF_8));

@@ -578,17 +578,13 @@ final class NamespacesOfTenantsTest {
         List<MessageExt> consumed = new CopyOnWriteArrayList<>();
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(unique());
         consumer.setNamespace(tenant.name());
-        // On a busy machine, its first requests can time out. It would repeat them only after half a minute.
-        consumer.setPollNameServerInterval(1_000);
-        consumer.setHeartbeatBrokerInterval(1_000);
-        consumer.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe(topic, "MQTT_COMMON");
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
             consumed.addAll(messages);
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
-        consumer.start();
+        SdkClients.start(consumer, SharedRocketMq.get().namesrvAddr());
         ends.add(() -> SdkClients.inBackground(consumer::shutdown));
         return consumed;
     }

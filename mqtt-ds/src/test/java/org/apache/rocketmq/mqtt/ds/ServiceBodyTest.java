@@ -88,17 +88,13 @@ final class ServiceBodyTest {
     private List<MessageExt> consume() throws Exception {
         List<MessageExt> consumed = new CopyOnWriteArrayList<>();
         DefaultMQPushConsumer service = new DefaultMQPushConsumer("service-" + topic);
-        service.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
-        // On a busy machine, its first requests can time out. It would repeat them only after half a minute.
-        service.setPollNameServerInterval(1_000);
-        service.setHeartbeatBrokerInterval(1_000);
         service.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         service.subscribe(topic, "MQTT_COMMON");
         service.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
             consumed.addAll(messages);
             return ConsumeOrderlyStatus.SUCCESS;
         });
-        service.start();
+        SdkClients.start(service, SharedRocketMq.get().namesrvAddr());
         try {
             await().atMost(60, SECONDS).until(() -> consumed.size() == CONTENT_TYPES.size());
             return consumed;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.embedded;
 
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.remoting.RPCHook;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class SdkClients {
 
     private static final int PATIENCE_MILLIS = 60_000;
+    private static final int REPEAT_MILLIS = 1_000;
 
     private SdkClients() {}
 
@@ -22,6 +24,14 @@ public final class SdkClients {
         producer.setMqClientApiTimeout(PATIENCE_MILLIS);
         producer.setSendMsgTimeout(PATIENCE_MILLIS);
         producer.start();
+    }
+
+    /** The topic may be new, and first requests can time out. By default, a consumer then waits for half a minute. */
+    public static void start(DefaultMQPushConsumer consumer, String nameServer) throws MQClientException {
+        consumer.setNamesrvAddr(nameServer);
+        consumer.setPollNameServerInterval(REPEAT_MILLIS);
+        consumer.setHeartbeatBrokerInterval(REPEAT_MILLIS);
+        consumer.start();
     }
 
     /** Returns an admin client that is not started. */

@@ -28,6 +28,7 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ final class LargeSessionTest {
     Path directory;
 
     @Test
+    @Tag("slow")
     void keepsAllChangesOverARestartAndExpiresWithItsRoutes() throws Exception {
         List<SessionChange> last = new ArrayList<>(forEach(i -> switch (i % 4) {
             case 0 -> new SessionChange.Moved(queue(i), "b", 9_000);

@@ -49,16 +49,15 @@ final class BackendServiceTest {
         List<MessageExt> received = new CopyOnWriteArrayList<>();
         DefaultMQPushConsumer service =
                 new DefaultMQPushConsumer("service-" + UUID.randomUUID(), RocketMqUnderTest.service());
-        service.setNamesrvAddr(gateway.nameServer());
         service.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         service.subscribe(first, "MQTT_COMMON");
         service.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
             received.addAll(messages);
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
-        service.start();
+        SdkClients.start(service, gateway.nameServer());
         try {
-            await().atMost(90, SECONDS).until(() -> received.size() == 2); // consumers look for new topics every 30 s
+            await().atMost(90, SECONDS).until(() -> received.size() == 2);
         } finally {
             SdkClients.inBackground(service::shutdown);
         }

@@ -20,6 +20,7 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -96,14 +97,13 @@ final class BatchesTest {
     private static List<MessageExt> receive(GatewayUnderTest gateway, String topic, int count) throws Exception {
         List<MessageExt> received = new CopyOnWriteArrayList<>();
         DefaultMQPushConsumer service = new DefaultMQPushConsumer("service-" + topic, RocketMqUnderTest.service());
-        service.setNamesrvAddr(gateway.nameServer());
         service.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         service.subscribe(topic, "MQTT_COMMON");
         service.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
             received.addAll(messages);
             return ConsumeOrderlyStatus.SUCCESS;
         });
-        service.start();
+        SdkClients.start(service, gateway.nameServer());
         try {
             await().atMost(60, SECONDS).until(() -> received.size() >= count);
         } finally {

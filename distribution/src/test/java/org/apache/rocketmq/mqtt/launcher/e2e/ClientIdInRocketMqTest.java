@@ -219,14 +219,13 @@ final class ClientIdInRocketMqTest {
     private List<MessageExt> consumeOrderly(int count) throws MQClientException {
         List<MessageExt> received = new CopyOnWriteArrayList<>();
         DefaultMQPushConsumer service = new DefaultMQPushConsumer("service-" + parent);
-        service.setNamesrvAddr(gateway.nameServer());
         service.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         service.subscribe(parent, "MQTT_COMMON");
         service.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
             received.addAll(messages);
             return ConsumeOrderlyStatus.SUCCESS;
         });
-        service.start();
+        SdkClients.start(service, gateway.nameServer());
         try {
             await().atMost(60, SECONDS).until(() -> received.size() >= count);
         } finally {

@@ -71,6 +71,7 @@ final class FormerDataTest {
     }
 
     @Test
+    @Tag("slow")
     void restoresABackupOfEca2db2a(@TempDir Path home) throws Exception {
         restore("/former/data-of-eca2db2a.zip", home);
         openFormat4(home);
@@ -84,6 +85,7 @@ final class FormerDataTest {
     }
 
     @Test
+    @Tag("slow")
     void restoresABackupOf10e85994ToTheFormatOf7b9975c0(@TempDir Path home) throws Exception {
         restore("/former/data-of-10e85994.zip", home);
         setCompatibleWith("6", home);
@@ -108,6 +110,7 @@ final class FormerDataTest {
 
     /** The entries that the tables lack are applied with the rules of format 5, before the gateway joins. */
     @Test
+    @Tag("slow")
     void opensDataOf7b9975c0InFormat5WithUnappliedEntries(@TempDir Path home) throws Exception {
         FormerFolder.unpack("/former/data-of-7b9975c0-in-format-5.zip", home);
         assertFormat(home, 5);
@@ -117,6 +120,7 @@ final class FormerDataTest {
     }
 
     @Test
+    @Tag("slow")
     void restoresABackupOf7b9975c0InFormat5(@TempDir Path home) throws Exception {
         restore("/former/data-of-7b9975c0-in-format-5.zip", home);
         setCompatibleWith("none", home);

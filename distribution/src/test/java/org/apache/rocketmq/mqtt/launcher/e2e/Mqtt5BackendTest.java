@@ -194,14 +194,13 @@ final class Mqtt5BackendTest {
         CompletableFuture<MessageExt> received = new CompletableFuture<>();
         DefaultMQPushConsumer service =
                 new DefaultMQPushConsumer("service-" + UUID.randomUUID(), RocketMqUnderTest.service());
-        service.setNamesrvAddr(gateway.nameServer());
         service.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         service.subscribe(first, "MQTT_COMMON");
         service.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
             received.complete(messages.get(0));
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
-        service.start();
+        SdkClients.start(service, gateway.nameServer());
         try {
             return received.get(90, SECONDS);
         } finally {

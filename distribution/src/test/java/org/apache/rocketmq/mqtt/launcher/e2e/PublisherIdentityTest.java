@@ -201,15 +201,13 @@ final class PublisherIdentityTest {
     private static List<MessageExt> consume(String topic, String tag, int count) throws MQClientException {
         List<MessageExt> received = new CopyOnWriteArrayList<>();
         DefaultMQPushConsumer service = new DefaultMQPushConsumer(GatewayUnderTest.fresh());
-        service.setNamesrvAddr(gateway.nameServer());
         service.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
-        service.setPollNameServerInterval(500); // the first receipt creates its topic
         service.subscribe(topic, tag);
         service.registerMessageListener((MessageListenerConcurrently) (messages, _) -> {
             received.addAll(messages);
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
-        service.start();
+        SdkClients.start(service, gateway.nameServer());
         try {
             await().atMost(90, SECONDS).until(() -> received.size() >= count);
         } finally {

@@ -149,10 +149,6 @@ final class PredecessorSetUpTest {
 
     private DefaultMQPushConsumer consumer(List<String> readings) throws Exception {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("readings");
-        consumer.setNamesrvAddr(rocketMq.namesrvAddr());
-        // On a busy machine, its first requests can time out. It would repeat them only after half a minute.
-        consumer.setPollNameServerInterval(1_000);
-        consumer.setHeartbeatBrokerInterval(1_000);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe("cars", "MQTT_COMMON");
         consumer.subscribe("trucks", "MQTT_COMMON");
@@ -160,7 +156,7 @@ final class PredecessorSetUpTest {
             messages.forEach(each -> readings.add(each.getTopic() + ": " + each.getProperty("originMqttTopic")));
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
-        consumer.start();
+        SdkClients.start(consumer, rocketMq.namesrvAddr());
         return consumer;
     }
 
