@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.simulation.clients.Action;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
@@ -63,6 +65,34 @@ final class OpeningStoriesTest {
     void bringsAlsoWhatAGatewayDivertsBeforeItHearsOfTheOpening() {
         assertThat(copiesAfter(new OpenTopic(OPENING, false, true, false, null)))
                 .isEqualTo(MESSAGES + 1);
+    }
+
+    @Test
+    void bringsAtMostAThousandMessagesInASecond() {
+        try (CountedCluster run = new CountedCluster(1, 1, 1, Map.of("maxNumberedTopics", "0"))) {
+            List<String> topics = Collections.nCopies(1_100, OpenTopic.NAME + "/x");
+            Profile panel = Profile.of("panel", Profile.Protocol.MQTT5, 0, 0);
+            Action publish = new Action.Publish(panel, new Content(topics, 0, Content.Option.NONE, 0));
+            run.clients.perform(new Action.Subscribe(panel, OpenTopic.NAME + "/x", 0, List.of(publish)));
+            run.runUntil(() -> run.messages().size() == topics.size());
+            run.runUntilDelivered();
+            List<Long> copiedAtMillis = new ArrayList<>();
+            run.cluster.rocketMq().onStored(message -> {
+                if (message.isBrought()) {
+                    copiedAtMillis.add(message.storedMillis());
+                }
+            });
+
+            run.cluster.gateway(0).tell(parts -> {
+                var _ = parts.health().topics().orElseThrow().openAndBring(OpenTopic.NAME);
+            });
+            run.runUntil(() -> copiedAtMillis.size() == topics.size());
+
+            // Simulated time, with a margin for the way of the first copy to its broker.
+            assertThat(copiedAtMillis)
+                    .filteredOn(millis -> millis < copiedAtMillis.getFirst() + 950)
+                    .hasSizeLessThanOrEqualTo(1_000);
+        }
     }
 
     @ParameterizedTest
