@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.broker.TestClusters;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -247,6 +249,28 @@ final class TopicDirectoryTest {
                     .extracting(QueueAddress::topic)
                     .containsOnly(another);
         });
+    }
+
+    @Test
+    void onlyANameThatIsListedInFullIsCreatedBeyondTheLimitOfItsSeries() throws Exception {
+        done(cluster.openTopics()
+                .start(new TopicAccess(TopicAccess.Others.CLOSED, Set.of("plant21", "line*", "default"), Set.of())));
+        TopicRules rules = new TopicRules(true, 1, 0, Set.of(), Duration.ofSeconds(5));
+        TopicDirectory directory = new TopicDirectory(cluster, rules, "default", Set.of("default"), meters);
+        list("default");
+        done(directory.resolve("default"));
+        names.answers(
+                RequestCode.GET_ROUTEINFO_BY_TOPIC,
+                request -> ScriptedServer.code(ResponseCode.TOPIC_NOT_EXIST, "none"));
+        createsTopics(a);
+        createsTopics(b);
+
+        List<String> storedIn = new ArrayList<>();
+        for (String level : List.of("plant20", "plant21", "line1")) {
+            storedIn.add(done(directory.resolve(level)).writable().getFirst().topic());
+        }
+
+        assertThat(storedIn).containsExactly("default", "plant21", "default");
     }
 
     @Test
