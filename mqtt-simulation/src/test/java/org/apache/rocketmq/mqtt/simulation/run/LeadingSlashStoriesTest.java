@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.simulation.clients.Action;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Content;
@@ -90,6 +91,36 @@ final class LeadingSlashStoriesTest {
 
         assertThat(counts).containsKeys(IN_DEFAULT, IN_B);
         assertThat(counts.keySet()).noneMatch(name -> name.contains("out-of-order") && name.contains("excused"));
+    }
+
+    @Test
+    void theMessagesThatAreHeldAtTheEndOfAnUpgradeGoToTheTopicOfTheirFirstName() {
+        try (CountedCluster run = new CountedCluster(2, 1, 1, Map.of(Variant.COMPATIBLE_WITH, "6"))) {
+            Cluster cluster = run.cluster;
+            cluster.endUpgrade();
+            cluster.gateway(0).stop(Duration.ZERO);
+            run.runUntil(() -> cluster.isReady(0));
+            run.clients.perform(new Action.Subscribe(WRITER, "/b/x/0", 1, List.of()));
+            run.world.runFor(Duration.ofSeconds(1));
+            BooleanSupplier hasChanged = () -> cluster.counts().all().containsKey("mqtt_layout_changes result done");
+            List<String> storedAfterTheChange = new ArrayList<>();
+            cluster.rocketMq().onStored(message -> {
+                if ("/b/x/0".equals(message.properties().get("originMqttTopic")) && hasChanged.getAsBoolean()) {
+                    storedAfterTheChange.add(message.topic());
+                }
+            });
+
+            cluster.gateway(1).stop(Duration.ZERO);
+            run.runUntil(() -> {
+                run.clients.perform(new Action.Publish(WRITER, content(1, "/b/x/0")));
+                run.world.runFor(Duration.ofMillis(10));
+                return hasChanged.getAsBoolean();
+            });
+            run.runUntilDelivered();
+
+            // At most one message was published after the change, so the others were held.
+            assertThat(storedAfterTheChange).hasSizeGreaterThan(1).containsOnly("b");
+        }
     }
 
     /** Before the upgrade ends, only its subscription gets such messages to the car. */
