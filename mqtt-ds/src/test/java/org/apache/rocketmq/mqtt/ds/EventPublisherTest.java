@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable.Entry;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -26,14 +28,17 @@ import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Duties;
+import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.event.Events;
 import org.apache.rocketmq.mqtt.ds.event.FigureSource;
+import org.apache.rocketmq.mqtt.ds.event.ReceiptPublisher;
 import org.apache.rocketmq.mqtt.ds.internal.Gateways;
 import org.apache.rocketmq.mqtt.ds.webhook.Receiver;
 import org.apache.rocketmq.mqtt.ds.webhook.WebhookSettings;
@@ -118,6 +123,38 @@ final class EventPublisherTest {
                         .get("client")
                         .getAsString())
                 .isEqualTo(client);
+    }
+
+    /** The webhook of format 6 would drop an event of another type. */
+    @Test
+    void theReceiptOfAClientGetsItsOwnTypeOnlyWhenTheUpgradeIsFinished() throws Exception {
+        InMemoryCluster nodes = new InMemoryCluster();
+        nodes.join("old", EnumSet.range(Feature.REFERENCES, Feature.FORMAT_6));
+        ReceiptPublisher receipts = new ReceiptPublisher(
+                topic, ONE.server.eventStores(), ONE.routes, nodes.join("one"), ONE.scheduler, ONE.meters);
+
+        publish(receipts, Events.receipt("a.during", new ClientId("lock")));
+        nodes.kill("old");
+        publish(receipts, Events.receipt("a.after", new ClientId("lock")));
+        publish(receipts, Events.receipt("a.service", null));
+
+        assertReceipt("during", "receipt", "\"askedBy\":\"client\",\"askingClient\":\"lock\"");
+        assertReceipt("after", "clientReceipt", "\"askedBy\":\"client\",\"askingClient\":\"lock\"");
+        assertReceipt("service", "receipt", "\"askedBy\":\"service\"");
+    }
+
+    private static void publish(ReceiptPublisher receipts, Entry due) throws Exception {
+        receipts.start(List.of(due), () -> true)
+                .getFirst()
+                .toCompletableFuture()
+                .get(30, SECONDS);
+    }
+
+    private void assertReceipt(String key, String type, String askedBy) throws Exception {
+        await().atMost(30, SECONDS).ignoreExceptions().until(() -> !found(key).isEmpty());
+        MessageExt stored = found(key).getFirst();
+        assertThat(stored.getTags()).isEqualTo(type);
+        assertThat(stored.getBody()).asString(StandardCharsets.UTF_8).contains("\"type\":\"" + type + '"', askedBy);
     }
 
     @Test

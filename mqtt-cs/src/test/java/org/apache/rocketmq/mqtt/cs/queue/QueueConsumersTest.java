@@ -3,6 +3,14 @@ package org.apache.rocketmq.mqtt.cs.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.EnumSet;
+import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueAnswer.Result;
 import org.apache.rocketmq.mqtt.cs.group.request.QueueRequest;
@@ -64,6 +72,24 @@ final class QueueConsumersTest extends QueueTestBase {
         assertThat(message.storedAtMillis())
                 .isEqualTo(
                         await(fakes.store.read(message.source())).orElseThrow().storedAtMillis());
+    }
+
+    /** A gateway of format 6 cannot decode a call that has the user of a message. */
+    @Test
+    void consumerElsewhereGetsTheUserOfAMessageOnlyWhenTheUpgradeIsFinished() {
+        User consumer = consumer(there, 2);
+        Message message = new Message(
+                        new TopicName("a"), Payload.ofUtf8("1"), Qos.AT_LEAST_ONCE, false, new ClientId("device"))
+                .withUser("anna");
+
+        fakes.cluster.join("old", EnumSet.range(Feature.REFERENCES, Feature.FORMAT_6));
+        await(fakes.store.append(message));
+        fakes.cluster.kill("old");
+        await(fakes.store.append(message));
+
+        assertThat(consumer.held)
+                .extracting(each -> Objects.requireNonNull(each.content().get()).user())
+                .containsExactly(null, "anna");
     }
 
     @Test
