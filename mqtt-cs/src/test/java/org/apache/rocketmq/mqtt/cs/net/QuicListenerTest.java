@@ -127,18 +127,20 @@ final class QuicListenerTest {
 
     @Test
     void carriesLargeMessagesAndWillsAtAFront() throws Exception {
-        LinkSecurity secret = new LinkSecurity("a secret of the fronts", null, AlsoAccepted.NOTHING);
-        try (ServerUnderTest server = new ServerUnderTest()) {
-            TestSettings clients = TestSettings.defaults();
-            clients.eventLoops = 2;
-            clients.listeners = List.of(quic(0, null));
-            List<String> gateways =
-                    List.of("127.0.0.1:" + server.acceptFronts(secret).getPort());
-            try (Front front =
-                    Servers.startFront(new FrontSettings(clients.build(), gateways, secret), new CountingMeters())) {
-                carriesLargeMessagesAndWills(front.addresses().get("quic"));
-            }
+        try (ServerUnderTest server = new ServerUnderTest();
+                Front front = front(server, quic(0, null))) {
+            carriesLargeMessagesAndWills(front.addresses().get("quic"));
         }
+    }
+
+    private static Front front(ServerUnderTest server, Listener listener) {
+        LinkSecurity secret = new LinkSecurity("a secret of the fronts", null, AlsoAccepted.NOTHING);
+        TestSettings clients = TestSettings.defaults();
+        clients.eventLoops = 2;
+        clients.listeners = List.of(listener);
+        List<String> gateways =
+                List.of("127.0.0.1:" + server.acceptFronts(secret).getPort());
+        return Servers.startFront(new FrontSettings(clients.build(), gateways, secret), new CountingMeters());
     }
 
     private static void carriesLargeMessagesAndWills(InetSocketAddress address) throws IOException {
@@ -530,6 +532,39 @@ final class QuicListenerTest {
         }
     }
 
+    @Test
+    void aNewListEndsTheConnectionsOfItsCertificatesAtAGateway() throws Exception {
+        try (ServerUnderTest server = new ServerUnderTest(withRevocationList())) {
+            aNewListEndsTheConnectionsOfItsCertificates(server.address("quic"));
+        }
+    }
+
+    @Test
+    void aNewListEndsTheConnectionsOfItsCertificatesAtAFront() throws Exception {
+        try (ServerUnderTest server = new ServerUnderTest();
+                Front front = front(server, withRevocationList())) {
+            aNewListEndsTheConnectionsOfItsCertificates(front.addresses().get("quic"));
+        }
+    }
+
+    private Listener withRevocationList() {
+        return quic(0, new TlsSettings.Clients(authority.file(), true, authority.revoke("root")));
+    }
+
+    private void aNewListEndsTheConnectionsOfItsCertificates(InetSocketAddress address) throws IOException {
+        TestIdentity lost = authority.client("lost");
+        try (KwikClient thief = showing(address, lost).login(Bytes.connectWithWill("thief", "t/a", "gone"));
+                KwikClient device = showing(address, authority.client("device")).login(Bytes.connect("device"))) {
+            device.subscribe("t/a", 0);
+
+            authority.revoke("root", lost);
+
+            device.expect(Bytes.publish("t/a", "gone"));
+            assertThat(thief.in.readAllBytes()).isEmpty();
+            device.ping();
+        }
+    }
+
     /** The relay loses all answers but the Retry, so the client never finishes its handshake. */
     @Test
     void aSlowHandshakeHasItsOwnTimeOutAndIsListed() throws Exception {
@@ -613,9 +648,13 @@ final class QuicListenerTest {
     }
 
     private static KwikClient showing(ServerUnderTest server, TestIdentity identity) throws IOException {
-        return server.with(new KwikClient(KwikClient.builder(server.address("quic"))
+        return server.with(showing(server.address("quic"), identity));
+    }
+
+    private static KwikClient showing(InetSocketAddress address, TestIdentity identity) throws IOException {
+        return new KwikClient(KwikClient.builder(address)
                 .clientCertificate(identity.certificate())
-                .clientCertificateKey(identity.key())));
+                .clientCertificateKey(identity.key()));
     }
 
     @Test

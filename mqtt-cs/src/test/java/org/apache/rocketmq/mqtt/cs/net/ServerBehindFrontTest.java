@@ -95,6 +95,38 @@ final class ServerBehindFrontTest {
     }
 
     @Test
+    void aNewRevocationListEndsTheConnectionsOfItsCertificates(@TempDir Path folder) throws Exception {
+        TestAuthority authority = TestAuthority.in(folder, "root");
+        TlsFiles files = authority.server("front").write(folder, "front");
+        TlsSettings tls = TestSettings.tls(
+                files.certificate(),
+                files.key(),
+                new TlsSettings.Clients(authority.file(), true, authority.revoke("root")),
+                TlsSettings.Library.AUTO,
+                Duration.ofMillis(20));
+        TestIdentity lost = authority.client("lost");
+        try (ServerUnderTest server = new ServerUnderTest();
+                Front front = front(server, TCP.with(tls))) {
+            RawClient thief = server.with(RawClient.encrypted(addressOf(front), authority.trusting(lost), 0));
+            thief.send(Bytes.connectWithWill("thief", "t/a", "gone"));
+            assertThat(thief.receive(4)).isEqualTo("20020000");
+            RawClient device = server.with(
+                    RawClient.encrypted(addressOf(front), authority.trusting(authority.client("device")), 0));
+            device.send(Bytes.connect("device"));
+            assertThat(device.receive(4)).isEqualTo("20020000");
+            device.subscribe("t/a", 0);
+
+            authority.revoke("root", lost);
+
+            assertThat(thief.isClosed()).isTrue();
+            assertThat(device.receivePublish())
+                    .as("the gateway has ended the session")
+                    .isEqualTo("gone");
+            device.ping();
+        }
+    }
+
+    @Test
     void eachPacketHasItsOwnWebSocketFrame() throws Exception {
         try (ServerUnderTest server = new ServerUnderTest();
                 Front front = front(server, TCP.withWebSocket("/mqtt"))) {
