@@ -30,6 +30,7 @@ import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
+import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Redelivery;
@@ -81,7 +82,8 @@ public record ApiPorts(
             Supplier<Forwarding> forwarding,
             Supplier<ServerSubscriptions> subscriptions,
             Supplier<NamedQueues> namedQueues,
-            Predicate<Message> takeRates) {}
+            Predicate<Message> takeRates,
+            Meters meters) {}
 
     /**
      * What the API needs for its view of the whole system.

@@ -228,7 +228,8 @@ final class Resources {
                         clients,
                         checks,
                         devices.ports().tenants(),
-                        calls)
+                        calls,
+                        devices.meters())
                 .routes());
     }
 

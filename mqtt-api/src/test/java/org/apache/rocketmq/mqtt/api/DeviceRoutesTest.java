@@ -234,6 +234,23 @@ final class DeviceRoutesTest {
     }
 
     @Test
+    void theMessagesThatAConfirmedChangeDropsAreCountedOnce() throws Exception {
+        addForwardWithBacklog(gateway, directory);
+        String other = FORWARD.replace("a/#", "b") + "}";
+
+        gateway.send("PUT", "/forwards/f", other);
+        gateway.send("PUT", "/forwards/f?dropWaiting=true", FORWARD + "}");
+        assertThat(gateway.devices.meters.discarded("forward_changed"))
+                .as("after a refused change, and a wider filter")
+                .isZero();
+
+        gateway.send("PUT", "/forwards/f?dropWaiting=true", other);
+        assertThat(gateway.devices.meters.discarded("forward_changed")).isEqualTo(4);
+        gateway.send("PUT", "/forwards/f?dropWaiting=true", other);
+        assertThat(gateway.devices.meters.discarded("forward_changed")).isEqualTo(4);
+    }
+
+    @Test
     void mqttctlAsksBeforeAChangeDropsMessages() throws Exception {
         addForwardWithBacklog(gateway, directory);
         PrintStream out = new PrintStream(printed, true, UTF_8);

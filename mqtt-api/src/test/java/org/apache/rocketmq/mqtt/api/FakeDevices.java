@@ -32,6 +32,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
     final FakeTimetable delayed = new FakeTimetable();
     final FakeTimetable awaited = new FakeTimetable();
     final FakeReplays replays = new FakeReplays();
+    final CountingMeters meters = new CountingMeters();
     final StoredForwards forwards;
     /** By client and filter, with a space between them. */
     final Map<String, Qos> subscriptions = new ConcurrentHashMap<>();
@@ -78,7 +80,8 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
                 () -> this,
                 () -> this,
                 () -> queues,
-                message -> hasRates);
+                message -> hasRates,
+                meters);
     }
 
     @Override

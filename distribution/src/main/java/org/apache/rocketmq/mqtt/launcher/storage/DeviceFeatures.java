@@ -167,7 +167,8 @@ public final class DeviceFeatures {
                 () -> served().forwarding,
                 () -> served().subscriptions,
                 () -> served().queues,
-                message -> served().takeRates.test(message));
+                message -> served().takeRates.test(message),
+                parts.meters);
     }
 
     private Served served() {

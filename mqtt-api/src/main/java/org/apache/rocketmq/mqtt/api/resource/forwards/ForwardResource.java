@@ -33,6 +33,7 @@ import org.apache.rocketmq.mqtt.common.internal.state.Forward;
 import org.apache.rocketmq.mqtt.common.internal.state.StoredForwards;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,7 @@ public final class ForwardResource {
     private final PublishChecks checks;
     private final Nodes nodes;
     private final Tenants tenants;
+    private final Meters.Counter droppedByChange;
     private final Operation<Question, Part> read;
     private final Operation<Named, Named> storeProgress;
 
@@ -121,8 +123,10 @@ public final class ForwardResource {
             ClientResource clients,
             PublishChecks checks,
             Tenants tenants,
-            GatewayCalls calls) {
+            GatewayCalls calls,
+            Meters meters) {
         this.tenants = tenants;
+        this.droppedByChange = meters.discard("forward_changed");
         host = calls.host();
         this.stored = stored;
         this.forwarding = forwarding;
@@ -281,33 +285,38 @@ public final class ForwardResource {
                     LongFunction<Forward> given = wanted.forward(name, before, checks, host);
                     LongFunction<Forward> versioned = version -> qualified(given.apply(version), tenant);
                     checkBridge(versioned.apply(0), all);
-                    CompletionStage<Void> checked = before == null || mayDrop
-                            ? CompletableFuture.completedStage(null)
-                            : requireNoneDropped(before.in(tenant), versioned.apply(0));
-                    return checked.thenCompose(kept -> stored.put(versioned));
+                    return before == null ? stored.put(versioned) : change(before.in(tenant), versioned, mayDrop);
                 })
                 .thenCompose(forward -> awaitRunning(forward, 1).thenCompose(running -> describe(forward, request)));
+    }
+
+    /** The forward never reads the queue of a filter that it has lost, so only this count knows the dropped messages. */
+    private CompletionStage<Forward> change(Forward before, LongFunction<Forward> after, boolean mayDrop) {
+        return countDropped(before, after.apply(0)).thenCompose(dropped -> {
+            if (!mayDrop && !dropped.equals(Count.ZERO)) {
+                throw ApiException.dropsMessages(dropped);
+            }
+            return stored.put(after).thenApply(saved -> {
+                droppedByChange.add(dropped.value());
+                return saved;
+            });
+        });
     }
 
     /**
      * Counts in the stored session, which needs no running forward. If its gateway does not answer, the count includes the
      * messages that were forwarded in the last second.
      */
-    private CompletionStage<Void> requireNoneDropped(Forward before, Forward after) {
+    private CompletionStage<Count> countDropped(Forward before, Forward after) {
         ForwardChange change = new ForwardChange(before, after, !nodes.allSupport(Feature.FORMAT_7));
         if (!change.mayDrop()) {
-            return CompletableFuture.completedStage(null);
+            return CompletableFuture.completedStage(Count.ZERO);
         }
         return storeProgress
                 .askLiving(new Named(before.name()))
                 .thenCompose(answers -> clients.directory().find(Forward.sessionOf(before.name())))
                 .thenCompose(session -> session.map(found -> clients.backlog().droppedBy(change, found))
-                        .orElseGet(() -> CompletableFuture.completedStage(Count.ZERO)))
-                .thenAccept(dropped -> {
-                    if (!dropped.equals(Count.ZERO)) {
-                        throw ApiException.dropsMessages(dropped);
-                    }
-                });
+                        .orElseGet(() -> CompletableFuture.completedStage(Count.ZERO)));
     }
 
     private static void checkBridge(Forward saved, List<Forward> all) {
