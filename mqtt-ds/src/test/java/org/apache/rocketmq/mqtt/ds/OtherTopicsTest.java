@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
@@ -282,6 +284,24 @@ final class OtherTopicsTest {
             await().atMost(30, TimeUnit.SECONDS).until(() -> storesIn(later, server));
             await().atMost(30, TimeUnit.SECONDS)
                     .until(() -> server.search().keyThatOpens(name).isPresent() && !storesIn(name, server));
+        }
+    }
+
+    @Test
+    void theNameServersKeyOpensATopicOnlyWhenTheUpgradeIsFinished() throws Exception {
+        done(other.openTopics().start(access));
+        done(other.start(60_000));
+        send(name, "old");
+        setFirstTopics(name);
+        try (TestGateways gateways = new TestGateways(settings ->
+                settings.topicAccess(access).withSlashesInDefaultTopic().refreshInterval(Duration.ofMillis(200)))) {
+            gateways.cluster().join("old", EnumSet.range(Feature.REFERENCES, Feature.FORMAT_6));
+            DataServer server = gateways.start("new").server;
+            assertThat(storesIn(name, server)).isFalse();
+
+            gateways.cluster().kill("old");
+
+            await().atMost(30, TimeUnit.SECONDS).until(() -> storesIn(name, server));
         }
     }
 
