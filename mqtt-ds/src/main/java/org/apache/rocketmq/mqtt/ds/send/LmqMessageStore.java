@@ -467,6 +467,7 @@ public final class LmqMessageStore implements MessageStore {
     /**
      * A message with a leading slash has got the default topic, and was then held for the change that gives it its own.
      * In the default topic, it could be behind the cut at another broker than its successors, which could overtake it.
+     * See {@code LeadingSlashStoriesTest#theMessagesThatAreHeldAtTheEndOfAnUpgradeGoToTheTopicOfTheirFirstName}.
      */
     private Publication inPresentLayout(Publication publication) {
         TopicName topic = publication.message().topic();
