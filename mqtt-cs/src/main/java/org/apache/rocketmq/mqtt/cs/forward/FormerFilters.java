@@ -25,6 +25,13 @@ final class FormerFilters {
     private static final Logger LOG = LoggerFactory.getLogger(FormerFilters.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /**
+     * A gateway has chosen the queues of a message before the present filters began, but its send is slow. The message
+     * then enters only a former queue, and later than the first messages of the present queues.
+     * See {@code ChangedForwardTest#keepsAMessageThatIsOnItsWayToTheBrokerDuringTheChange}.
+     */
+    private static final long LATE_SENDS_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     final Map<TopicFilter, QueueSubscription> subscriptions;
 
     private final ClientlessSession session;
@@ -34,6 +41,9 @@ final class FormerFilters {
      * messages before it.
      */
     private @Nullable StartPoint end;
+
+    /** Whether all brokers have answered the last request. The wait for late sends begins with such an answer. */
+    private boolean haveBrokersAnswered;
 
     private boolean isAsking;
     private long nextAttemptNanos;
@@ -75,7 +85,12 @@ final class FormerFilters {
                 && subscriptions.values().stream()
                         .allMatch(
                                 each -> brokers.containsAll(each.start().marks().keySet()));
-        if (!isComplete || !session.isOpen()) {
+        boolean hasWaited = haveBrokersAnswered;
+        haveBrokersAnswered = isComplete;
+        if (isComplete && !hasWaited) {
+            nextAttemptNanos = session.loop.host().nanos() + LATE_SENDS_NANOS;
+        }
+        if (!isComplete || !hasWaited || !session.isOpen()) {
             isAsking = false;
             return;
         }

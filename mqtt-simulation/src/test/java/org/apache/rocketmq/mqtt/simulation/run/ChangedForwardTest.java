@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.simulation.clients.Action;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Content;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
+import org.apache.rocketmq.mqtt.simulation.faults.NetworkFault;
 import org.apache.rocketmq.mqtt.simulation.faults.ServerFault;
 import org.apache.rocketmq.mqtt.simulation.faults.StorageFault;
 import org.apache.rocketmq.mqtt.simulation.faults.Target;
@@ -87,6 +88,34 @@ final class ChangedForwardTest {
         steps.add(FORWARD);
         steps.add(new StorageFault(
                 CHANGE.minusSeconds(1), Target.master(0), BrokerFault.RESTART, Duration.ofSeconds(40)));
+        steps.add(new ChangeForward(CHANGE, 0, "a/x/+"));
+
+        assertSendsEachOnceAndInOrder(1);
+    }
+
+    @Test
+    void keepsAMessageThatIsOnItsWayToTheBrokerDuringTheChange() {
+        Profile writer = Profile.of("writer", Profile.Protocol.MQTT5, 1, 0);
+        Habits reliable = new Habits(Duration.ZERO, Duration.ZERO, Duration.ZERO, Habits.DOWN, 0, Habits.INVALID);
+        steps.add(new AddForward(Plans.BEGIN, 1, 8, reliable));
+        steps.add(new ClientStep(CHANGE.minusSeconds(3), new Action.Publish(writer, Content.of("a/x/0", 2))));
+        steps.add(new NetworkFault(
+                CHANGE.minusMillis(100),
+                Target.gateway(1),
+                List.of(Target.master(0)),
+                NetworkFault.How.MUTE,
+                Duration.ofMillis(2_500)));
+        steps.add(new ClientStep(CHANGE.minusMillis(50), new Action.Publish(writer, Content.of("a/x/0", 2))));
+        steps.add(new ChangeForward(CHANGE, 0, "a/x/+"));
+        published = 2;
+
+        assertSendsEachOnceAndInOrder(1);
+    }
+
+    @Test
+    void endsAFormerFilterWhileMessagesArrive() {
+        publishUntil(85);
+        steps.add(FORWARD);
         steps.add(new ChangeForward(CHANGE, 0, "a/x/+"));
 
         assertSendsEachOnceAndInOrder(1);
