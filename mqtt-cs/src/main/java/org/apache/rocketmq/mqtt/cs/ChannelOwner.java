@@ -19,6 +19,10 @@ public record ChannelOwner(Channel channel) implements SessionOwner {
 
     @Override
     public void end(EndRequest request) {
-        channel.pipeline().fireUserEventTriggered(request);
+        if (executor().inEventLoop()) {
+            channel.pipeline().fireUserEventTriggered(request);
+        } else { // The loop may have ended with a stop of the gateway, and the caller goes on with other connections.
+            PortCall.execute(executor(), () -> channel.pipeline().fireUserEventTriggered(request));
+        }
     }
 }
