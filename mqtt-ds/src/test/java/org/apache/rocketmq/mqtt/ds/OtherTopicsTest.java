@@ -306,6 +306,29 @@ final class OtherTopicsTest {
     }
 
     @Test
+    void aTopicThatIsListedLateStillOffersItsDivertedMessages() throws Exception {
+        done(other.openTopics().start(access));
+        done(other.start(60_000));
+        send(name, "old");
+        try (DataServer server = start()) {
+            publish(server, "reading");
+            setFirstTopics(name);
+            await().atMost(30, TimeUnit.SECONDS).until(() -> storesIn(name, server));
+            await().atMost(30, TimeUnit.SECONDS)
+                    .until(() -> !done(metadata.load("topic-diverted/" + name)).isEmpty());
+        }
+
+        done(other.firstTopics().read());
+        done(other.routes().topics());
+        done(other.openTopics().refresh());
+
+        assertThat(other.strays().problems(topic -> false))
+                .singleElement()
+                .asString()
+                .contains("lacks earlier messages", "topics open " + name + " --bring");
+    }
+
+    @Test
     void theNameServersKeyClosesNoOtherTopic() throws Exception {
         done(metadata.saveIf(Map.of(), Map.of("broker/a/mark", 1L)));
         setFirstTopics(name + "listed");

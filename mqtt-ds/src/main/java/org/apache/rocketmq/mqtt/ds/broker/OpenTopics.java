@@ -127,8 +127,12 @@ public final class OpenTopics {
 
     /** Whether an operator has said that the topic is for devices, or that it is not. */
     boolean isDecided(String topic) {
-        return isNamed(topic)
-                || isListed(topic)
+        return isNamed(topic) || isListed(topic) || isDecidedWithDiverted(topic);
+    }
+
+    /** Whether that decision also covers the diverted messages. An entry in a list says nothing about them. */
+    boolean isDecidedWithDiverted(String topic) {
+        return records().opened().contains(topic)
                 || isClosedByOperator(topic)
                 || access.closed().contains(topic);
     }

@@ -89,33 +89,38 @@ public final class StrayMessages {
         long now = clock.getAsLong();
         subscribedAtNanos.values().removeIf(at -> now - at > COUNTS_FOR.toNanos());
         skips.values().removeIf(each -> now - each.lastNanos() > COUNTS_FOR.toNanos());
-        TopicRecords records = topics.records();
         return routes.listed().stream()
-                .filter(topic -> skips.containsKey(topic)
-                        || diverted.contains(topic)
-                        || records.has(TopicRecords.DIVERTED, topic)
-                        || (topics.isClosed(topic)
-                                && (subscribedAtNanos.containsKey(topic) || isSubscribed.test(topic))))
-                .filter(topic -> !topics.isDecided(topic))
+                .filter(topic -> hasDiverted(topic)
+                        ? !topics.isDecidedWithDiverted(topic)
+                        : isMissed(topic, isSubscribed) && !topics.isDecided(topic))
                 .sorted()
                 .map(this::problem)
                 .toList();
     }
 
+    private boolean hasDiverted(String topic) {
+        return diverted.contains(topic) || topics.records().has(TopicRecords.DIVERTED, topic);
+    }
+
+    /** Whether devices miss messages of services. */
+    private boolean isMissed(String topic, Predicate<String> isSubscribed) {
+        return skips.containsKey(topic)
+                || (topics.isClosed(topic) && (subscribedAtNanos.containsKey(topic) || isSubscribed.test(topic)));
+    }
+
     private String problem(String topic) {
         Skips known = skips.get(topic);
-        boolean hasDiverted = diverted.contains(topic) || topics.records().has(TopicRecords.DIVERTED, topic);
         String effect;
         if (topics.isClosed(topic)) {
             effect = "is closed: messages of devices go to the default topic, and those of services are not read";
-        } else if (known != null) {
+        } else if (known != null && !topics.isDecided(topic)) {
             effect = "was created by a device's message, so devices get no messages without an MQTT topic from it: "
                     + known.count() + " skipped";
         } else {
             effect = "lacks earlier messages of devices, which went to the default topic";
         }
         return "topic " + topic + " " + effect + ". If it is for devices, run: mqttctl topics open " + topic
-                + (hasDiverted || topics.isClosed(topic) ? " --bring" : "")
+                + (hasDiverted(topic) || topics.isClosed(topic) ? " --bring" : "")
                 + "; if it belongs to another application: mqttctl topics close " + topic;
     }
 
@@ -129,7 +134,7 @@ public final class StrayMessages {
                 String name = TopicRecords.BRING + topic;
                 save(topic, Map.of(name, request), Map.of(name, request + 1));
             } else if (routes.listed().contains(topic)) {
-                if (topics.isDecided(topic) || records.has(TopicRecords.DIVERTED, topic)) {
+                if (topics.isDecidedWithDiverted(topic) || records.has(TopicRecords.DIVERTED, topic)) {
                     diverted.remove(topic);
                 } else {
                     save(topic, Map.of(), Map.of(TopicRecords.DIVERTED + topic, 1L));
