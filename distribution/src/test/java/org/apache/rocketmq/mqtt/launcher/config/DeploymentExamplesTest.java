@@ -119,7 +119,11 @@ final class DeploymentExamplesTest {
     @Test
     void composeBrokerHasTheRequiredSettings() throws IOException {
         assertThat(Files.readAllLines(Path.of("container/broker.conf")))
-                .contains("enableLmq=true", "enableMultiDispatch=true", "enablePropertyFilter=true");
+                .contains(
+                        "enableLmq=true",
+                        "enableMultiDispatch=true",
+                        "enablePropertyFilter=true",
+                        "flushDiskType=SYNC_FLUSH");
     }
 
     /** The stand-in for Java is the child of a shell that passes no signal on, as in RocketMQ's scripts. */
