@@ -100,8 +100,8 @@ monitoring:
 
 # For all pods.
 pods:
-  # Whether a member stays unscheduled rather than share a host with another member.
-  oneMemberPerHost: false
+  # Whether a member stays unscheduled rather than share a host with another member. Set false for a trial on one host.
+  oneMemberPerHost: true
   # The same for zones; it needs three. Set it at the installation: a volume keeps its member in its zone.
   oneMemberPerZone: false
   # Set the IDs to null where the platform assigns them.

@@ -116,9 +116,12 @@ final class HelmChartTest {
     }
 
     @Test
-    void membersPreferOrRequireDifferentZones() throws Exception {
+    void membersRequireDifferentHostsAndPreferOrRequireDifferentZones() throws Exception {
         assertThat(nodes("pods.labels.team=devices"))
-                .contains("topology.kubernetes.io/zone", "devices")
+                .containsPattern("requiredDuring[^]]*kubernetes.io/hostname")
+                .contains("devices");
+        assertThat(nodes("pods.oneMemberPerHost=false"))
+                .contains("topology.kubernetes.io/zone")
                 .doesNotContain("requiredDuring");
         assertThat(nodes("pods.oneMemberPerZone=true"))
                 .containsPattern("requiredDuring[^]]*topology.kubernetes.io/zone");
