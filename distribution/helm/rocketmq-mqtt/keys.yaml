@@ -6,6 +6,7 @@ rocketmqCluster: plain
 rocketmqAccessKey: plain
 rocketmqSecretKey: secret
 nameServerTimeoutMs: plain
+rocketmqAnyVersion: plain
 refreshIntervalMs: plain
 auth: plain
 username: plain

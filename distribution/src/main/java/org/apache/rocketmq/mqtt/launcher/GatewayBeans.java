@@ -72,12 +72,14 @@ import org.apache.rocketmq.mqtt.cs.net.ClientLoops;
 import org.apache.rocketmq.mqtt.cs.net.LoopCpuTime;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
 import org.apache.rocketmq.mqtt.ds.DataServer;
+import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.event.FigureSource;
 import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
 import org.apache.rocketmq.mqtt.ds.internal.Gateways;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
 import org.apache.rocketmq.mqtt.launcher.admin.MetadataQueries;
+import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
 import org.apache.rocketmq.mqtt.launcher.process.Launch;
@@ -326,6 +328,12 @@ class GatewayBeans {
         } catch (GatewayException e) {
             server.close(); // Spring closes only beans that were returned
             throw StartException.withoutRocketMq(settings.nameServerSetting(), e);
+        }
+        Optional<Finding> losing =
+                server.findings().stream().filter(Finding::isOfLosingRelease).findFirst();
+        if (losing.isPresent() && !settings.acceptsAnyVersion()) {
+            server.close();
+            throw new ConfigurationException(losing.get().text());
         }
         return server;
     }

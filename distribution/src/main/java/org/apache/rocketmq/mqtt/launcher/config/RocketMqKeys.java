@@ -24,6 +24,8 @@ final class RocketMqKeys {
     static final Key<Duration> NAME_SERVER_TIMEOUT = CLUSTER.key(
                     "nameServerTimeoutMs", "10000", Syntax.millis(0, 600_000))
             .describe("How long the gateway waits at start for a name server to answer.");
+    static final Key<Boolean> ANY_VERSION = CLUSTER.key("rocketmqAnyVersion", "false", Syntax.flag())
+            .describe("Whether the gateway starts beside RocketMQ 5.0.0 to 5.1.4, which lose acknowledged messages.");
     static final Key<Duration> REFRESH_INTERVAL = CLUSTER.key("refreshIntervalMs", "5000", Syntax.millis(100, 600_000))
             .describe("How often the gateway asks the name servers for brokers and topics.");
 

@@ -31,6 +31,7 @@ import org.apache.rocketmq.mqtt.meta.MetaSettings;
  *
  * @param nameServerSetting what to change for other name servers, for messages
  * @param nameServerTimeout how long to wait at start for a name server
+ * @param acceptsAnyVersion whether the gateway starts beside a release of RocketMQ that loses messages
  * @param embeddedReadyFile what the embedded RocketMQ writes when it is ready; empty: there is none
  * @param listen all addresses on which the gateway listens
  * @param peers how to reach the other gateways; empty: this gateway is alone
@@ -45,6 +46,7 @@ public record Settings(
         StoreSettings store,
         String nameServerSetting,
         Duration nameServerTimeout,
+        boolean acceptsAnyVersion,
         Optional<Path> embeddedReadyFile,
         MetadataChoice metadata,
         ListenSettings listen,
@@ -147,6 +149,7 @@ public record Settings(
                 store(checked, brokerTls),
                 checked.setting(RocketMqKeys.NAME_SERVERS),
                 checked.get(RocketMqKeys.NAME_SERVER_TIMEOUT),
+                checked.get(RocketMqKeys.ANY_VERSION),
                 Optional.ofNullable(environment.get(Trial.READY_FILE)).map(Path::of),
                 metadata(checked, metaTls, nodes),
                 ListenSettings.ofGateway(checked, listeners.all(), admin, peers, fronts),

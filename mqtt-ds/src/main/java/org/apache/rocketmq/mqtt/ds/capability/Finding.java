@@ -54,6 +54,11 @@ public record Finding(
         return findings.stream().noneMatch(finding -> finding.severity() == Severity.NO_LIGHT_QUEUES);
     }
 
+    /** Whether the broker runs a release that has light queues, but loses their messages. */
+    public boolean isOfLosingRelease() {
+        return VERSION.equals(key) && severity == Severity.LOSES;
+    }
+
     /** How the log and the status page show this finding. */
     public Level level() {
         if (severity != Severity.ADVICE) {

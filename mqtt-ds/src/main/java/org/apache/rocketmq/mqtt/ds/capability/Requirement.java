@@ -80,7 +80,8 @@ public enum Requirement {
                             release.toString(),
                             "5.2.0 or later, or 4.9.3 to 4.9.8",
                             Severity.LOSES,
-                            "this release loses acknowledged messages to devices when several are stored at once"))
+                            "this release loses acknowledged messages to devices when several are stored at once, so"
+                                    + " gateways start beside it only with rocketmqAnyVersion=true"))
                     : Optional.empty();
         });
     }

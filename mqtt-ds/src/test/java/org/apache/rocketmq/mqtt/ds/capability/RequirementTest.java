@@ -106,6 +106,7 @@ class RequirementTest {
             assertThat(findings).singleElement().satisfies(finding -> {
                 assertThat(finding.key()).isEqualTo(key);
                 assertThat(finding.severity()).isEqualTo(severity);
+                assertThat(finding.isOfLosingRelease()).isEqualTo(version.matches("V5_[01]_.*"));
             });
         }
     }
