@@ -51,16 +51,8 @@ public final class MessageCodec {
 
     private MessageCodec() {}
 
-    /**
-     * The properties and the body of a RocketMQ message, without the names of light queues.
-     *
-     * @param hasRoomForQueues false only after {@link #encodeForServices}, for large properties of MQTT 5.0
-     */
-    public record Encoded(Map<String, String> properties, Payload body, boolean hasRoomForQueues) {
-
-        public Encoded(Map<String, String> properties, Payload body) {
-            this(properties, body, true);
-        }
+    /** The properties and the body of a RocketMQ message, without the names of light queues. */
+    public record Encoded(Map<String, String> properties, Payload body) {
 
         /** Replaces the unique key by a hash of the given key: 128 bits in hex, as long as RocketMQ's own keys. */
         public String assignKey(String key) {
@@ -72,6 +64,11 @@ public final class MessageCodec {
         /** Lets the message have the id that its receipts name. */
         public void assignId(ReceiptRequest receipt) {
             GatewayStamp.put(properties, Reference.keyOf(receipt.messageId()));
+        }
+
+        /** False only after {@link #encodeForServices}, for large properties of MQTT 5.0 and many queues. */
+        public boolean hasRoomFor(List<QueueName> queues) {
+            return Mqtt5PropertyWriter.leavesRoomFor(queues, properties);
         }
 
         public boolean isAtMostOnce() {
@@ -118,7 +115,7 @@ public final class MessageCodec {
 
     /**
      * The form for services: MQTT properties are in the body only if they are too large for RocketMQ. Gateways read it
-     * from format 7 on. It may have no {@linkplain Encoded#hasRoomForQueues room for light queues}.
+     * from format 7 on. It may have no {@linkplain Encoded#hasRoomFor room for light queues}.
      */
     public static Encoded encodeForServices(Message message, String uniqueKey) {
         return encode(message, uniqueKey, true);
@@ -166,8 +163,7 @@ public final class MessageCodec {
         properties.put(
                 MessageProperties.DIGEST,
                 CopiedProperties.digest(topic, message.retain(), isJustPayload ? null : body));
-        return new Encoded(
-                properties, Payload.of(body), !isForServices || Mqtt5PropertyWriter.leavesRoomForQueues(properties));
+        return new Encoded(properties, Payload.of(body));
     }
 
     private static void putPublisher(String client, Message message, Map<String, String> properties) {

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -14,6 +15,7 @@ import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.jspecify.annotations.Nullable;
 
 /** Adds the MQTT 5.0 properties of one message to its RocketMQ properties, and collects those that do not fit. */
@@ -27,6 +29,9 @@ final class Mqtt5PropertyWriter {
 
     /** The same for a message without light queues. The rest is also for what consumers add when they try it again. */
     private static final int BYTES_WITHOUT_QUEUES = 30_000;
+
+    /** For each light queue: separators, its offset, and the name of its bucket. */
+    private static final int BYTES_BESIDE_NAME = 64;
 
     /** They are small, and are added when the others are written. */
     private static final Set<String> NOT_COUNTED =
@@ -64,9 +69,15 @@ final class Mqtt5PropertyWriter {
         return writer.inBody.isEmpty() ? NOTHING : textOf(writer.inBody).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Whether the properties of an encoded message leave room for a full list of light queues. */
-    static boolean leavesRoomForQueues(Map<String, String> properties) {
-        return size(properties) <= BYTES_BESIDE_QUEUES;
+    /** Whether the properties of an encoded message leave room for light queues that fit an ordinary message. */
+    static boolean leavesRoomFor(List<QueueName> queues, Map<String, String> properties) {
+        int size = size(properties);
+        return size <= BYTES_BESIDE_QUEUES
+                || size
+                                + queues.stream()
+                                        .mapToInt(each -> each.value().length() + BYTES_BESIDE_NAME)
+                                        .sum()
+                        <= BYTES_WITHOUT_QUEUES;
     }
 
     private void write(PublishProperties from) {

@@ -81,7 +81,7 @@ public final class BroughtWriter {
 
     private Outgoing prepare(String topic, Copy copy, BooleanSupplier permit) {
         Message message = copy.message();
-        MessageCodec.Encoded encoded = senders.encodeForServices(message);
+        MessageCodec.Encoded encoded = senders.encodeForServices(message, List.of());
         encoded.properties().putAll(copy.marks());
         SenderKey own = new SenderKey(
                 topic, message.topic(), message.publisher(), senders.settings().clientIdUse());

@@ -406,20 +406,19 @@ public final class LmqMessageStore implements MessageStore {
             Collection<QueueName> targets,
             @Nullable Once deduplication,
             @Nullable PublishHistory history) {
-        MessageCodec.Encoded encoded =
-                settings.isDispatchTopic(parent) ? senders.encode(message) : senders.encodeForServices(message);
+        List<List<QueueName>> portions = DispatchLists.portions(targets);
+        // RocketMQ adds no message of such a topic, for example a batch topic, to light queues. So backend services
+        // read the original, and subscribers get copies from the dispatch topic.
+        // (RefusedMessagesTest#deliversMessagesOfABatchTopicWhichHasNoLightQueues)
+        if (!targets.isEmpty() && !senders.context().topics().hasLightQueues(parent)) {
+            portions.add(0, List.of());
+        }
+        MessageCodec.Encoded encoded = settings.isDispatchTopic(parent)
+                ? senders.encode(message)
+                : senders.encodeForServices(message, portions.getFirst());
         ReceiptRequest receipt = message.properties().receipt();
         if (receipt != null && deduplication == null) { // otherwise the id follows from the same key
             encoded.assignId(receipt);
-        }
-        List<List<QueueName>> portions = DispatchLists.portions(targets);
-        // RocketMQ adds no message of a batch topic to light queues, and large properties leave no room for their
-        // names. So backend services read the original, and subscribers get copies from the dispatch topic.
-        // (RefusedMessagesTest#deliversMessagesOfABatchTopicWhichHasNoLightQueues)
-        // (ServiceBodyTest#theBodyIsThePayloadUnlessThePropertiesAreTooLargeForRocketMq)
-        if (!targets.isEmpty()
-                && !(encoded.hasRoomForQueues() && senders.context().topics().hasLightQueues(parent))) {
-            portions.add(0, List.of());
         }
         List<Publication.Send> sends = new ArrayList<>(portions.size());
         // A message of QoS 0 waits for its broker, this gateway's lease ends, and the client publishes newer messages

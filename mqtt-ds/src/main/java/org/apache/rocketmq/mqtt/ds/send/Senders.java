@@ -54,14 +54,17 @@ record Senders(
     }
 
     /**
-     * For the message in its parent topic, which may have no room for light queues. A gateway of format 6 would not
-     * deliver escaped properties, so they stay in the body until the upgrade is finished.
+     * For the message in its parent topic, which names these light queues. A gateway of format 6 would not deliver
+     * escaped properties, so they stay in the body until the upgrade is finished.
      */
-    MessageCodec.Encoded encodeForServices(Message message) {
-        return !message.properties().equals(PublishProperties.NONE)
-                        && context.nodes().allSupport(Feature.FORMAT_7)
-                ? MessageCodec.encodeForServices(message, cluster.calls().newKey())
-                : encode(message);
+    MessageCodec.Encoded encodeForServices(Message message, List<QueueName> queues) {
+        if (message.properties().equals(PublishProperties.NONE)
+                || !context.nodes().allSupport(Feature.FORMAT_7)) {
+            return encode(message);
+        }
+        MessageCodec.Encoded encoded =
+                MessageCodec.encodeForServices(message, cluster.calls().newKey());
+        return encoded.hasRoomFor(queues) ? encoded : encode(message);
     }
 
     /** Prepares a message for some light queues. Its time to be stored begins now. */

@@ -7,6 +7,7 @@ import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,9 @@ final class Mqtt5PropertiesTest {
 
     /** Names of light queues and their offsets, and what brokers add. */
     private static final int RESERVED = 12_000 + 400 * 20 + 500;
+
+    private static final List<QueueName> MOST_QUEUES =
+            Collections.nCopies(400, new QueueName("%LMQ%" + "q".repeat(24)));
 
     private static final PublishProperties FULL = new PublishProperties(
             true,
@@ -116,7 +121,7 @@ final class Mqtt5PropertiesTest {
 
         MessageCodec.Encoded forServices = MessageCodec.encodeForServices(message("a", "hello", odd), "key");
         assertThat(forServices.body().utf8()).isEqualTo("hello");
-        assertThat(forServices.hasRoomForQueues()).isTrue();
+        assertThat(forServices.hasRoomFor(MOST_QUEUES)).isTrue();
         assertThat(forServices.properties().values()).allMatch(value -> value.matches("\\P{Cc}+"));
     }
 
@@ -153,7 +158,8 @@ final class Mqtt5PropertiesTest {
         MessageCodec.Encoded encoded = MessageCodec.encodeForServices(message("a", "hello", sent), "key");
 
         assertThat(encoded.body().utf8().equals("hello")).isEqualTo(isPayload);
-        assertThat(encoded.hasRoomForQueues()).isEqualTo(hasRoom);
+        assertThat(encoded.hasRoomFor(MOST_QUEUES)).isEqualTo(hasRoom);
+        assertThat(encoded.hasRoomFor(MOST_QUEUES.subList(0, 5))).isTrue();
         assertThat(encoded.properties()).containsEntry("unit", "K");
         assertSame(roundTrip(message("a", "hello", sent)), sent);
     }
@@ -304,8 +310,8 @@ final class Mqtt5PropertiesTest {
         MessageCodec.Encoded forGateways = MessageCodec.encode(message, MessageClientIDSetter.createUniqID());
         MessageCodec.Encoded forServices =
                 MessageCodec.encodeForServices(message, MessageClientIDSetter.createUniqID());
-        assertThat(forGateways.hasRoomForQueues()).isTrue();
-        assertThat(sizeOf(forServices.properties()) + (forServices.hasRoomForQueues() ? RESERVED : 2_000))
+        assertThat(forGateways.hasRoomFor(MOST_QUEUES)).isTrue();
+        assertThat(sizeOf(forServices.properties()) + (forServices.hasRoomFor(MOST_QUEUES) ? RESERVED : 2_000))
                 .isLessThan(ROCKETMQ_LIMIT);
         Message read = decoded(forServices);
         Message other = decoded(forGateways);

@@ -35,7 +35,6 @@ import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
-import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -266,27 +265,34 @@ final class PublisherSequenceTest {
         assertThat(sent).containsExactly("A", "B");
     }
 
-    /** Large properties leave no room for light queues, so subscribers get a copy. */
+    /** The topic has more filters than one message can name, either for the first message or for the second. */
     @ParameterizedTest
-    @CsvSource({"0, 20000, ABB", "20000, 0, AAB"})
-    void aCopyDoesNotOvertakeAnOriginalOfItsTopic_MQTT_4_6_0_5(int first, int second, String expected)
-            throws Exception {
+    @CsvSource({"false, ABB", "true, AAB"})
+    void aCopyDoesNotOvertakeAnOriginalOfItsTopic_MQTT_4_6_0_5(boolean firstHasCopy, String expected) throws Exception {
+        String topic = "a/0/0/0/0/0/0/0/0/0";
+        List<TopicFilter> others = IntStream.range(513, 1024)
+                .mapToObj(bits -> new TopicFilter("a"
+                        + Integer.toBinaryString(bits)
+                                .substring(1)
+                                .replace("0", "/0")
+                                .replace("1", "/+")))
+                .toList();
+        routes.add(new TopicFilter(topic));
+        if (firstHasCopy) {
+            others.forEach(routes::add);
+        }
         refused = "A";
-        CompletionStage<Void> earlier = publishWithContentType("A", first);
+        CompletionStage<Void> earlier = publish(topic, "A");
         await().atMost(20, SECONDS).until(() -> meters.count("mqtt_store_retries") > 0);
 
-        CompletionStage<Void> later = publishWithContentType("B", second);
+        others.forEach(firstHasCopy ? routes::remove : routes::add);
+        CompletionStage<Void> later = publish(topic, "B");
         storeOther();
         assertThat(sent).isEmpty();
 
         refused = "";
         done(Stages.all(List.of(earlier, later)));
         assertThat(String.join("", sent)).isEqualTo(expected);
-    }
-
-    private CompletionStage<Void> publishWithContentType(String name, int length) {
-        return store.append(message("a/2", name, Qos.AT_MOST_ONCE, PUMP)
-                .with(new PublishProperties(false, 0, "x".repeat(1 + length), null, null, List.of())));
     }
 
     @Test
@@ -508,17 +514,14 @@ final class PublisherSequenceTest {
     }
 
     private RemotingCommand stored(List<byte[]> bodies) {
-        List<String> payloads = bodies.stream()
-                .map(body -> new String(body, StandardCharsets.UTF_8).replaceFirst("^\\{.*}", ""))
-                .toList();
-        if (!refused.isEmpty() && payloads.contains(refused)) {
+        if (bodies.stream().anyMatch(body -> refused.equals(new String(body, StandardCharsets.UTF_8)))) {
             whenRefused.run();
             return ScriptedServer.code(ResponseCode.SYSTEM_BUSY, "[OVERLOAD]system busy");
         }
         List<String> ids = new ArrayList<>();
-        for (String payload : payloads) {
-            if (payload.length() == 1) {
-                sent.add(payload);
+        for (byte[] body : bodies) {
+            if (body.length == 1) {
+                sent.add(new String(body, StandardCharsets.UTF_8));
             }
             ids.add(String.format("7F00000100002A9F%016X", logEnd.getAndAdd(100)));
         }
