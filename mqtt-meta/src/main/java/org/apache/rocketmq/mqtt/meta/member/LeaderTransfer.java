@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -25,6 +26,13 @@ record LeaderTransfer(RaftServer.Division division) {
 
     /** The time for another member to catch up and to be elected. */
     private static final long TRANSFER_MILLIS = 1_000;
+
+    /**
+     * RATIS-2834: after these failures, the library keeps the transfer open without a time-out, and refuses all writes
+     * until an election. See {@code LeaderTransferTest#stepsDownOnlyAfterATransferThatWouldNeverEnd}.
+     */
+    private static final Pattern NEVER_ENDS =
+            Pattern.compile("COMPLETED_EXCEPTIONALLY|NULL_LOG_APPENDER|NULL_FOLLOWER");
 
     /** The followers that have answered recently; empty if this member does not lead. */
     List<String> followers() {
@@ -48,6 +56,9 @@ record LeaderTransfer(RaftServer.Division division) {
                     division.getId(),
                     next,
                     reply.isSuccess() ? "done" : reply.getException());
+            if (NEVER_ENDS.matcher(String.valueOf(reply.getException())).find()) {
+                boolean _ = stepDownFor(next);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return true; // do not try another way after an interrupt
