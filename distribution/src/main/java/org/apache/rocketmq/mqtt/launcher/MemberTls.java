@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.launcher.config.ClusterSecret;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
@@ -23,6 +24,8 @@ import org.apache.rocketmq.mqtt.meta.member.MetaMember;
 import org.apache.rocketmq.mqtt.meta.member.PartitionSurvey;
 import org.apache.rocketmq.mqtt.meta.state.DataFormat;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a separate member without {@code metaTls} uses the TLS of {@code clusterSecret}. It owns the file
@@ -33,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * if it has a leader, and otherwise all stay without it.
  */
 final class MemberTls {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
 
     private enum Stage {
         /** The folder has never had a group without TLS. The member may still have to join such a group. */
@@ -51,6 +56,7 @@ final class MemberTls {
     private final @Nullable TlsFiles derived;
     private final PartitionSurvey plain;
     private final @Nullable PartitionSurvey overTls;
+    private final LogThrottle unproven;
     private volatile Stage stage;
     private boolean hasBeenReady;
 
@@ -61,6 +67,7 @@ final class MemberTls {
                 .toList();
         this.settings = settings;
         this.secret = secret;
+        this.unproven = new LogThrottle(host::nanos);
         this.file = settings.directory().resolve(MemberFiles.LINKS);
         this.stage = read(settings.directory());
         this.derived =
@@ -129,7 +136,15 @@ final class MemberTls {
      * secret, it cannot do that. See {@code MemberTlsTest#newMemberDoesNotFollowAHostWithoutTheSecret}.
      */
     private boolean isProven(PartitionSurvey.Result withoutTls) {
-        return secret.isEmpty() || plain.provesSecret(withoutTls, secret.get().own());
+        boolean isProven =
+                secret.isEmpty() || plain.provesSecret(withoutTls, secret.get().own());
+        if (!isProven && unproven.isDue()) {
+            LOG.warn(
+                    "members={} answer without TLS, and do not prove that they have this clusterSecret, so this member"
+                            + " waits (expected: one of them with 3.0.0 and that secret; or this one without a secret)",
+                    withoutTls.partitions().keySet());
+        }
+        return isProven;
     }
 
     /** Empty if the member has TLS. */

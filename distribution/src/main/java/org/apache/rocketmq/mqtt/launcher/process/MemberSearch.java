@@ -105,7 +105,8 @@ public final class MemberSearch {
                         Category.RETRY,
                         withoutTls.hasLeader()
                                 ? "the members answer without TLS, and do not prove that they have this clusterSecret"
-                                        + " (expected: members of 3.0.0 with the clusterSecret of the gateways; or"
+                                        + " (expected: members of 3.0.0 with the clusterSecret of the gateways,"
+                                        + " each listed by its selfAddress; or"
                                         + " compatibleWith=6 during the upgrade)"
                                 : "no leader in " + patience.toMillis() + " ms: " + why(found));
             }

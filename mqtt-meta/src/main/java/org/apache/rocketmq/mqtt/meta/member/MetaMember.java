@@ -338,7 +338,7 @@ public final class MetaMember implements AutoCloseable {
 
     /** For a member without TLS; see {@link SecretProof}. */
     public void proveSecrets(List<String> secrets) {
-        replica.secretsToProve = List.copyOf(secrets);
+        replica.proof = new SecretProof(settings.self(), List.copyOf(secrets));
     }
 
     public boolean knowsLeader() {

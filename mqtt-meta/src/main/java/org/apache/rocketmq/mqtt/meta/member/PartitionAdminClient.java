@@ -234,7 +234,7 @@ public final class PartitionAdminClient {
         host.secrets().nextBytes(challenge);
         try {
             byte[] answer = read(address, partition, new MemberRequest.ProveSecret(challenge));
-            return SecretProof.isRight(answer, challenge, secret);
+            return new SecretProof(address, List.of(secret)).isIn(answer, challenge);
         } catch (IOException | IllegalArgumentException e) {
             LOG.debug("no proof of the secret from member={}", address, e);
             return false;

@@ -67,8 +67,8 @@ public final class Replica implements AutoCloseable {
     private final Host host;
     private final QueryThreads readers;
 
-    /** Empty unless this is a separate member without TLS. */
-    volatile List<String> secretsToProve = List.of();
+    /** Proves nothing unless this is a separate member without TLS. */
+    volatile SecretProof proof = SecretProof.NONE;
 
     public Replica(Member owner, Scheduler scheduler, Host host) {
         this.owner = owner;
@@ -157,7 +157,7 @@ public final class Replica implements AutoCloseable {
                     .thenApply(MetaCodec.ANSWER::encode);
         }
         if (request instanceof MemberRequest.ProveSecret(byte[] challenge)) {
-            return CompletableFuture.completedFuture(SecretProof.answer(challenge, secretsToProve));
+            return CompletableFuture.completedFuture(proof.answer(challenge));
         }
         long term = owner.leadingTerm();
         // the library also answers on followers, but only the leader knows the progress of all nodes
