@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages reach HTTP receivers as CloudEvents. */
@@ -176,7 +177,9 @@ final class ForwardTest extends DeviceFixture {
         assertThat(dataUpTo("3")).isEqualTo(numbers(4));
     }
 
+    /** The former filter waits a minute for late messages. */
     @Test
+    @Tag("slow")
     void aWidenedFilterKeepsTheWaitingMessagesAndTheFormerOneEnds() {
         statusOfBody = body -> 503;
         String session = save(first, "/events", first + "/+").text("session");
@@ -192,7 +195,7 @@ final class ForwardTest extends DeviceFixture {
         statusOfBody = body -> 200;
 
         assertThat(dataUpTo("119")).isEqualTo(numbers(120));
-        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+        await().atMost(60 + PATIENCE_SECONDS, TimeUnit.SECONDS)
                 .untilAsserted(() -> assertThat(
                                 get("/clients/" + encoded(session)).body().toString())
                         .contains(first + "/#")

@@ -113,7 +113,7 @@ final class ChangedForwardTest {
     }
 
     @Test
-    void endsAFormerFilterWhileMessagesArrive() {
+    void keepsTheMessagesThatArriveWhileAFormerFilterEnds() {
         publishUntil(85);
         steps.add(FORWARD);
         steps.add(new ChangeForward(CHANGE, 0, "a/x/+"));
