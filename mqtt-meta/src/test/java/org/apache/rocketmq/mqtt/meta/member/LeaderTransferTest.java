@@ -30,17 +30,13 @@ final class LeaderTransferTest {
                 .setGroupId(RaftGroupId.emptyGroupId())
                 .setException(new TransferLeadershipException("Failed to transfer leadership: " + failure))
                 .build();
+        CompletableFuture<RaftClientReply> answer = CompletableFuture.completedFuture(refused);
         AtomicBoolean leads = new AtomicBoolean(true);
         RaftServer server = Scripted.as(
-                RaftServer.class,
-                Map.of(
-                        "transferLeadershipAsync",
-                        () -> CompletableFuture.completedFuture(refused),
-                        "transferLeadership",
-                        () -> {
-                            leads.set(false);
-                            return refused; // so that no follower is asked
-                        }));
+                RaftServer.class, Map.of("transferLeadershipAsync", () -> answer, "transferLeadership", () -> {
+                    leads.set(false);
+                    return refused; // so that no follower is asked
+                }));
         DivisionInfo info = Scripted.as(DivisionInfo.class, Map.of("isLeader", leads::get));
         RaftServer.Division division = Scripted.as(
                 RaftServer.Division.class,
