@@ -471,7 +471,7 @@ class GatewayBeans {
     /** Closed after the MQTT server, because closing that disconnects clients, which are events. */
     @Bean(destroyMethod = "close")
     EventPublisher clientEvents(Storage storage, Metadata metadata, PrometheusMeters prometheus) {
-        return storage.openEvents(figures(prometheus::sum, metadata));
+        return storage.openEvents(figures(prometheus::sum, metadata), metadata.connections());
     }
 
     static FigureSource figures(ToLongFunction<String> metrics, Metadata metadata) {

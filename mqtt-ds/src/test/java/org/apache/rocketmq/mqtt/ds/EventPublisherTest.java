@@ -14,11 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable.Entry;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -83,12 +85,31 @@ final class EventPublisherTest {
         return new EventPublisher(
                 settings,
                 gateway.server.eventStores(),
+                new NeverLost(),
                 gateway.routes,
                 new Gateways(gateway.member, gateway.member, duties),
                 new FigureSource(
                         metrics, () -> CompletableFuture.completedStage(new FigureSource.Stored(4, 0)), "test"),
                 gateway.scheduler,
                 gateway.meters);
+    }
+
+    /** No gateway dies in these tests. */
+    private record NeverLost() implements OpenConnections {
+        @Override
+        public CompletionStage<Void> add(List<Opened> connections) {
+            return CompletableFuture.completedStage(null);
+        }
+
+        @Override
+        public CompletionStage<Void> remove(List<Long> epochs) {
+            return CompletableFuture.completedStage(null);
+        }
+
+        @Override
+        public CompletionStage<List<Ended>> takeEnded() {
+            return CompletableFuture.completedStage(List.of());
+        }
     }
 
     private List<MessageExt> found(String key) throws Exception {

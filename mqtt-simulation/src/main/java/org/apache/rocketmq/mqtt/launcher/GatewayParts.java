@@ -117,7 +117,8 @@ public final class GatewayParts {
             Storage storage = own(new RocketMqStorage(
                     data, new Storage.Parts(settings, metadata.routes(), gateways, scheduler, meters, host)));
             health = storage.health();
-            EventPublisher events = own(storage.openEvents(GatewayBeans.figures(around.metrics, metadata)));
+            EventPublisher events =
+                    own(storage.openEvents(GatewayBeans.figures(around.metrics, metadata), metadata.connections()));
             Ports ports = beans.ports(
                     storage.messages(),
                     storage.queues(),

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
+import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
 import org.apache.rocketmq.mqtt.common.internal.port.Unavailable;
 import org.apache.rocketmq.mqtt.common.internal.store.StoreArchive;
@@ -138,7 +139,7 @@ public final class OwnStorage implements Storage {
     }
 
     @Override
-    public EventPublisher openEvents(FigureSource figures) {
+    public EventPublisher openEvents(FigureSource figures, OpenConnections connections) {
         return new EventPublisher(
                 subscribers,
                 parts.routes(),

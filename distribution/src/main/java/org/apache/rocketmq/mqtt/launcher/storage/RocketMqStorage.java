@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.port.LeaseNotices;
 import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
+import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
 import org.apache.rocketmq.mqtt.common.internal.port.TopicAdmission;
 import org.apache.rocketmq.mqtt.common.internal.timetable.TimetableWorker;
@@ -113,10 +114,11 @@ public final class RocketMqStorage implements Storage {
     }
 
     @Override
-    public EventPublisher openEvents(FigureSource figures) {
+    public EventPublisher openEvents(FigureSource figures, OpenConnections connections) {
         return new EventPublisher(
                 parts.settings().events(),
                 data.eventStores(),
+                connections,
                 parts.routes(),
                 parts.gateways(),
                 figures,

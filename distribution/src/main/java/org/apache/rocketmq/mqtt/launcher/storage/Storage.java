@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.port.LeaseNotices;
 import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
+import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections;
 import org.apache.rocketmq.mqtt.common.internal.port.Replays;
 import org.apache.rocketmq.mqtt.common.internal.port.TopicAdmission;
 import org.apache.rocketmq.mqtt.common.internal.timetable.TimetableWorker;
@@ -63,7 +64,7 @@ public interface Storage extends AutoCloseable {
     CompletionStage<List<String>> receiptsOf(String messageId);
 
     /** The caller closes it. */
-    EventPublisher openEvents(FigureSource figures);
+    EventPublisher openEvents(FigureSource figures, OpenConnections connections);
 
     StorageHealth health();
 

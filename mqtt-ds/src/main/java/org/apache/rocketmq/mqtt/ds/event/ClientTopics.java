@@ -45,7 +45,7 @@ final class ClientTopics implements EventSink, RouteListener {
     private static final String REFUSED = "/refused";
     static final String RECEIPT = "/receipt";
 
-    private final String gateway;
+    private final String self;
     private final SystemMessages messages;
     private final Meters.Counter published;
     private final Meters.Counter failed;
@@ -65,8 +65,8 @@ final class ClientTopics implements EventSink, RouteListener {
             REFUSED,
             new AtomicInteger());
 
-    ClientTopics(String gateway, SystemMessages messages, Meters meters) {
-        this.gateway = gateway;
+    ClientTopics(String self, SystemMessages messages, Meters meters) {
+        this.self = self;
         this.messages = messages;
         this.published = meters.counter("mqtt_client_events", "to", "mqtt");
         this.failed = meters.discard("client_event_refused");
@@ -99,6 +99,11 @@ final class ClientTopics implements EventSink, RouteListener {
 
     @Override
     public CompletionStage<Void> publish(List<ClientEvent> events) {
+        return publish(events, self);
+    }
+
+    /** @param gateway of the clients */
+    CompletionStage<Void> publish(List<ClientEvent> events, String gateway) {
         List<CompletionStage<Void>> stored = new ArrayList<>();
         for (ClientEvent event : events) {
             String suffix = suffix(event.change());
@@ -106,7 +111,7 @@ final class ClientTopics implements EventSink, RouteListener {
                 List<JsonObject> payloads = payloads(event);
                 for (int i = 0; i < payloads.size(); i++) {
                     String key = "event-" + EventJson.idOf(event, gateway) + (i == 0 ? "" : "-" + i);
-                    stored.add(publish(event.client(), suffix, payloads.get(i), key));
+                    stored.add(publish(topicOf(gateway, event.client(), suffix), suffix, payloads.get(i), key));
                 }
             }
         }
@@ -144,8 +149,7 @@ final class ClientTopics implements EventSink, RouteListener {
         return Tenant.of(client).qualify(SystemTopics.CLIENTS + level(gateway) + "/clients/" + level(local) + suffix);
     }
 
-    private CompletionStage<Void> publish(ClientId client, String suffix, JsonObject payload, String key) {
-        String topic = topicOf(gateway, client, suffix);
+    private CompletionStage<Void> publish(String topic, String suffix, JsonObject payload, String key) {
         if (TopicName.fault(topic) != null) {
             failed.increment(); // the escaped client id is too long
             return CompletableFuture.completedStage(null);

@@ -10,13 +10,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.StoredClientEvents;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.backend.LightQueueDispatcher.QueueStore;
 import org.apache.rocketmq.mqtt.ds.backend.ReadAheadHandler;
@@ -37,11 +40,14 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
     private static final String FIGURES_DUTY = "figures";
     private static final String WEBHOOK_DUTY = "webhook";
     private static final long CLOSE_SECONDS = 3;
+    private static final long UPGRADE_CHECK_MILLIS = 1_000;
 
     private final Host host;
+    private final ClientTopics mqttTopics;
     private final List<EventBuffer> buffers = new ArrayList<>();
     private StoredClientEvents history = EventHistory.NONE;
     private @Nullable FiguresPublisher figuresPublisher;
+    private @Nullable MissingEnds missingEnds;
     private @Nullable Webhook webhook;
     private @Nullable TopicFollower webhookSender;
 
@@ -59,6 +65,7 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
     public EventPublisher(
             Settings settings,
             Stores stores,
+            OpenConnections connections,
             RouteTable routes,
             Gateways gateways,
             FigureSource figures,
@@ -78,7 +85,14 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
         if (!settings.topic().isEmpty()) {
             EventTopic topic = new EventTopic(
                     settings.topic(), self, stores.topics(), stores.cluster().calls(), scheduler, meters);
-            buffers.add(new EventBuffer(topic, scheduler, meters));
+            RecordedEvents recorded = new RecordedEvents(topic, connections, gateways.nodes(), scheduler::after);
+            buffers.add(new EventBuffer(recorded, scheduler, meters));
+            MissingEnds ends = new MissingEnds(connections, topic, mqttTopics, scheduler);
+            missingEnds = ends;
+            withFormat7(gateways.nodes(), scheduler, () -> {
+                CompletionStage<Void> _ = recorded.addEarlier();
+                ends.start();
+            });
         }
         settings.webhook().ifPresent(target -> {
             Webhook started = new Webhook(target, scheduler, meters, host);
@@ -110,7 +124,7 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
             Meters meters,
             Host host) {
         this.host = host;
-        ClientTopics mqttTopics = new ClientTopics(gateways.nodes().self(), messages, meters);
+        this.mqttTopics = new ClientTopics(gateways.nodes().self(), messages, meters);
         routes.listen(mqttTopics);
         buffers.add(new EventBuffer(mqttTopics, scheduler, meters));
         if (figures != null) {
@@ -119,6 +133,14 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
             figuresPublisher = publisher;
             routes.listen(publisher);
             gateways.duties().join(FIGURES_DUTY, publisher);
+        }
+    }
+
+    private static void withFormat7(Nodes nodes, Scheduler scheduler, Runnable task) {
+        if (nodes.allSupport(Feature.FORMAT_7)) {
+            task.run();
+        } else {
+            scheduler.after(UPGRADE_CHECK_MILLIS, () -> withFormat7(nodes, scheduler, task));
         }
     }
 
@@ -158,6 +180,9 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
     /** Waits a short time until the last events are published. To be called when no client is connected. */
     @Override
     public void close() {
+        if (missingEnds != null) {
+            missingEnds.stop();
+        }
         List<CompletionStage<Void>> ending = new ArrayList<>();
         buffers.forEach(buffer -> ending.add(buffer.close()));
         if (webhookSender != null) {

@@ -85,11 +85,11 @@ final class EventTopic implements EventSink {
 
     @Override
     public CompletionStage<Void> publish(List<ClientEvent> events) {
-        return send(events.stream().map(this::message).toList());
+        return send(events.stream().map(event -> message(event, gateway)).toList());
     }
 
-    private Message message(ClientEvent event) {
-        byte[] body = EventJson.write(event, gateway).getBytes(StandardCharsets.UTF_8);
+    Message message(ClientEvent event, String gatewayOfClient) {
+        byte[] body = EventJson.write(event, gatewayOfClient).getBytes(StandardCharsets.UTF_8);
         return message(Tenant.of(event.client()), EventJson.typeOf(event), ClientKey.of(event.client()), body);
     }
 

@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -42,6 +43,7 @@ import org.apache.rocketmq.mqtt.meta.client.lease.RunEnds;
 import org.apache.rocketmq.mqtt.meta.client.lease.Transport;
 import org.apache.rocketmq.mqtt.meta.client.lease.UpgradeEnd;
 import org.apache.rocketmq.mqtt.meta.client.lease.UpgradeGuard;
+import org.apache.rocketmq.mqtt.meta.client.partitions.ConnectionsOfPartitions;
 import org.apache.rocketmq.mqtt.meta.client.partitions.MetaClientDirectory;
 import org.apache.rocketmq.mqtt.meta.client.partitions.PartitionCheck;
 import org.apache.rocketmq.mqtt.meta.client.partitions.PartitionClient;
@@ -516,6 +518,10 @@ public final class Metadata implements AutoCloseable {
 
     public WillStore wills() {
         return wills;
+    }
+
+    public OpenConnections connections() {
+        return new ConnectionsOfPartitions(partitions);
     }
 
     public RetainedStore retained() {

@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
+import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -153,6 +154,14 @@ public sealed interface Command {
 
     /** The due will of a claim was stored as a message. */
     record WillPublished(Claim claim) implements Command {}
+
+    /** See {@link OpenConnections#add}. */
+    record AddConnections(List<OpenConnections.Opened> connections) implements Command {}
+
+    record RemoveConnections(List<Long> epochs) implements Command {}
+
+    /** Returns {@link Result.EndedConnections}. */
+    record TakeEndedConnections() implements Command {}
 
     /** Sets or (with an empty payload) removes a retained message without a check. Not sent any more. */
     record PutRetained(Message message) implements Command {}

@@ -22,7 +22,9 @@ import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.internal.codec.PeerCodecs;
 import org.apache.rocketmq.mqtt.common.internal.codec.Union;
+import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.KnownEntry;
@@ -168,6 +170,13 @@ public final class MetaCodec {
     private static final Codec<AbsentSession> ABSENT_SESSION =
             record(AbsentSession.class, NUMBER, NUMBER, NUMBER, NUMBER, PERSON, STATE);
 
+    public static final Codec<OpenConnections.Opened> OPENED = record(
+            OpenConnections.Opened.class,
+            CLIENT,
+            I64,
+            TEXT,
+            record(ClientEvent.Connection.class, TEXT, TEXT, SMALL, TEXT, SMALL, FLAG, NUMBER, I64));
+
     public static final Codec<Command> COMMAND = new Union<Command>("command")
             .add(1, Command.ClaimSession.class, claimSession(WILL, absent(Map.of()), absent(null)))
             .add(1, Command.ClaimSession.class, claimSession(WILL, POSITIONS, absent(null)))
@@ -267,6 +276,9 @@ public final class MetaCodec {
             .add(58, Command.PassWill.class, TEXT, CLAIM)
             .add(59, Command.RefuseGrowth.class)
             .add(60, Command.AddFeatures.class, TEXT, I64, FEATURES)
+            .add(61, Command.AddConnections.class, OPENED.list())
+            .add(62, Command.RemoveConnections.class, I64.list())
+            .add(63, Command.TakeEndedConnections.class)
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN), false);
@@ -498,6 +510,10 @@ public final class MetaCodec {
                 .add(21, Result.Shares.class, I64.list())
                 .add(22, Result.Remaining.class, SMALL, PAYLOAD)
                 .add(23, Result.Yielded.class, record(Precedence.Rival.class, I64, NUMBER, FLAG))
+                .add(
+                        24,
+                        Result.EndedConnections.class,
+                        record(OpenConnections.Ended.class, OPENED, I64, FLAG).list())
                 .codec();
     }
 

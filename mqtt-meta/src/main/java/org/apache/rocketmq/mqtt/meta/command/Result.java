@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.command;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -112,6 +113,9 @@ public sealed interface Result {
 
     /** In the order of the demands of {@link Command.ShareRates}. */
     record Shares(List<Long> shares) implements Result {}
+
+    /** See {@link OpenConnections#takeEnded}. */
+    record EndedConnections(List<OpenConnections.Ended> connections) implements Result {}
 
     /** Where {@link Command.RemoveTenant} continues: in which range of rows, and at which key. */
     record Remaining(int range, Payload key) implements Result {

@@ -12,7 +12,7 @@ import org.apache.rocketmq.mqtt.meta.state.storage.Table;
  */
 final class EarliestTimes {
 
-    private final AtomicLongArray byKind = new AtomicLongArray(Keys.BY_FOREIGN_CLAIM[0] + 1); // 0: not known yet
+    private final AtomicLongArray byKind = new AtomicLongArray(Keys.BY_UNREPORTED_END[0] + 1); // 0: not known yet
 
     long of(byte[] kind) {
         return byKind.get(slot(kind));
@@ -29,7 +29,7 @@ final class EarliestTimes {
 
     private static boolean hasTime(byte kind) {
         return (kind >= Keys.BY_TIME[0] && kind <= Keys.BY_FORGETTING[0])
-                || (kind >= Keys.BY_RESERVATION[0] && kind <= Keys.BY_FOREIGN_CLAIM[0]);
+                || (kind >= Keys.BY_RESERVATION[0] && kind <= Keys.BY_UNREPORTED_END[0]);
     }
 
     private void lower(int slot, long time) {

@@ -212,6 +212,15 @@ final class EntryApplier {
             case Command.DelayWill delay -> transits.delayWill(delay);
             case Command.DiscardWill discard -> sessions.discardWill(discard.claim());
             case Command.PassWill pass -> sessions.passWill(pass);
+            default -> applyToConnections(command, sender);
+        };
+    }
+
+    private Result applyToConnections(Command command, String sender) {
+        return switch (command) {
+            case Command.AddConnections add -> sessions.connections().add(add.connections());
+            case Command.RemoveConnections remove -> sessions.connections().remove(remove.epochs());
+            case Command.TakeEndedConnections _ -> sessions.connections().takeEnded();
             default -> applyToTimetable(command, sender);
         };
     }

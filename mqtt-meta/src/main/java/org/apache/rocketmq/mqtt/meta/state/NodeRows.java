@@ -96,7 +96,7 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
             return new Result.StillEnding();
         }
         if (transaction.head.clusterState == 0) { // no gateway has joined before
-            recordFirstFormat(command.features());
+            beginInstallation(command.features());
         }
         if (before == null) {
             transaction.head.nodes++;
@@ -127,9 +127,11 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
         return Result.DONE;
     }
 
-    private void recordFirstFormat(Set<String> features) {
+    /** Services and brokers may know the epochs of an earlier installation, so these begin above them. */
+    private void beginInstallation(Set<String> features) {
         if (features.contains(Feature.FORMAT_7.name()) && transaction.head.division.number() == Homes.ROOT) {
             transaction.put(Table.BOOKMARKS, Keys.of(DataFormat.FIRST_FORMAT), (long) DataFormat.neededFor(features));
+            transaction.skipEpochsToNow();
         }
     }
 

@@ -205,6 +205,7 @@ record SessionRows(
         }
         if (before.isConnected()) {
             transaction.head.claims--;
+            connections().ended(before);
         }
         if (before.awaitsReturn(transaction.nowMillis)) {
             return hasReturned ? null : makeDue(client, before, claimer, false);
@@ -488,6 +489,10 @@ record SessionRows(
         return Result.DONE;
     }
 
+    ConnectionRows connections() {
+        return new ConnectionRows(transaction, claims);
+    }
+
     boolean isLive(Claim claim) {
         return claims.live(claim) != null;
     }
@@ -498,6 +503,7 @@ record SessionRows(
             throw new IllegalStateException("claim of " + client + " ends twice: " + row);
         }
         transaction.head.claims--;
+        connections().ended(row);
         long expirySeconds = 0;
         if (!row.clean()) {
             states.change(client, last);

@@ -35,6 +35,7 @@ final class StateHeader implements Cloneable {
     long clockLag;
     long backupTerm;
     long backupEpoch;
+    long openConnections;
     RetainedAges retainedAges = RetainedAges.NONE;
     Division division = Division.NONE;
 

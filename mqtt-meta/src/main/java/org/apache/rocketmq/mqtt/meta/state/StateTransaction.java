@@ -30,6 +30,7 @@ final class StateTransaction implements AutoCloseable {
     private static final byte[] BACKUP_EPOCH_KEY = {3};
     private static final byte[] RETAINED_AGES_KEY = {4};
     private static final byte[] DIVISION_KEY = {5};
+    private static final byte[] CONNECTIONS_KEY = {6};
 
     private final TableStore store;
     private final Storage.Batch changes;
@@ -72,6 +73,7 @@ final class StateTransaction implements AutoCloseable {
         head.clockLag = number(store, LAG_KEY);
         head.backupTerm = number(store, BACKUP_TERM_KEY);
         head.backupEpoch = number(store, BACKUP_EPOCH_KEY);
+        head.openConnections = number(store, CONNECTIONS_KEY);
         byte[] ages = store.get(Table.HEAD, RETAINED_AGES_KEY);
         head.retainedAges = ages == null ? RetainedAges.NONE : RetainedAges.CODEC.decode(ages);
         byte[] division = store.get(Table.HEAD, DIVISION_KEY);
@@ -101,6 +103,11 @@ final class StateTransaction implements AutoCloseable {
     void setClockLag(long millis) {
         head.clockLag = millis;
         put(Table.HEAD, LAG_KEY, Codec.I64.encode(millis));
+    }
+
+    void countOpenConnections(int change) {
+        head.openConnections += change;
+        put(Table.HEAD, CONNECTIONS_KEY, Codec.I64.encode(head.openConnections));
     }
 
     void setRetainedAges(RetainedAges ages) {
@@ -135,7 +142,7 @@ final class StateTransaction implements AutoCloseable {
         return isNew;
     }
 
-    private void skipEpochsToNow() {
+    void skipEpochsToNow() {
         skipEpochsTo(Homes.epochAt(systemMillis(), head.division.number()));
     }
 

@@ -16,6 +16,7 @@ import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -103,6 +104,7 @@ final class MetaCodecTest {
                 new Result.Copied(2, 9),
                 new Result.Held(List.of()),
                 new Result.Ended(null),
+                new Result.EndedConnections(List.of(new OpenConnections.Ended(Samples.OPENED, 5, true))),
                 new Result.Retained(0),
                 new Result.Yielded(new Precedence.Rival(1_700_000_000_000L, 1L << 40, true)),
                 new Result.Retained(1L << 40),
@@ -314,7 +316,7 @@ final class MetaCodecTest {
 
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt, 99)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("command tag: 99 (expected: 1..60)");
+                .hasMessage("command tag: 99 (expected: 1..63)");
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt + 1, 2)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("command 11 version: 2 (expected: 1..1)");
@@ -326,7 +328,7 @@ final class MetaCodecTest {
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
                 .hasMessage("answer tag: 0 (expected: 1..19)");
         assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 99}))
-                .hasMessage("result tag: 99 (expected: 1..23)");
+                .hasMessage("result tag: 99 (expected: 1..24)");
     }
 
     @Test

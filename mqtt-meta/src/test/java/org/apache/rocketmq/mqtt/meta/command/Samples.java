@@ -11,7 +11,9 @@ import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
+import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.KnownEntry;
@@ -36,6 +38,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Random commands with few different values, so that they affect each other. The same seed gives the same commands. */
 public final class Samples {
+
+    static final OpenConnections.Opened OPENED = new OpenConnections.Opened(
+            new ClientId("c"),
+            7,
+            "n",
+            new ClientEvent.Connection("u", "::1", 65_535, "5.0", 65_535, true, 0xFFFFFFFFL, 9));
 
     /** A node with these features can always join after the sample commands. */
     public static final Set<String> FEATURES = Set.of("SENT_AHEAD", "OTHER");
@@ -137,6 +145,9 @@ public final class Samples {
                 new Command.HoldTaken(new Claim(new ClientId("c"), 9), List.of()),
                 new Command.ForgetTaken(new Claim(new ClientId("c"), 9)),
                 new Command.PassWill("n", new Claim(new ClientId("c"), 7)),
+                new Command.AddConnections(List.of(OPENED)),
+                new Command.RemoveConnections(List.of(7L, 1L << 52)),
+                new Command.TakeEndedConnections(),
                 new Command.DiscardWill(new Claim(new ClientId("c"), 7)),
                 new Command.SetClockLag(-5),
                 new Command.RefuseGrowth(),

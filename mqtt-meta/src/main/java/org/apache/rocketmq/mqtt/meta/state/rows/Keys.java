@@ -31,6 +31,9 @@ public final class Keys {
     /** When the rows {@link #OF_FOREIGN_CLAIM} are deleted. */
     public static final byte[] BY_FOREIGN_CLAIM = {9};
 
+    /** When the rows {@link #OF_CONNECTION} are handed out. */
+    public static final byte[] BY_UNREPORTED_END = {10};
+
     /** The lists of the {@code RetainedIndex} in {@code Table.MIXED}, and the single key of its progress. */
     public static final byte[] BY_LEVEL = {16};
 
@@ -56,6 +59,9 @@ public final class Keys {
     public static final byte[] OF_FILTER = {29};
 
     public static final byte[] FILTER_PROGRESS = {30};
+
+    /** In {@code Table.MIXED}, by epoch: the {@code ConnectionRows}. */
+    public static final byte[] OF_CONNECTION = {31};
 
     /** The {@code AccessRows} in {@code Table.MIXED}, their log, and the single key of their revision. */
     public static final byte[] OF_ACCESS = {32};
