@@ -47,6 +47,7 @@ final class PluginApiTest {
             "port.Meters",
             "model.ClientId",
             "model.Delivery",
+            "model.FormerPlace",
             "model.KnownEntry",
             "model.Lifetimes",
             "model.Message",

@@ -269,12 +269,14 @@ public final class DataServer implements AutoCloseable {
         store = new LmqMessageStore(
                 sending,
                 cluster,
-                new LmqMessageStore.Directories(parents, topics, queues, placement, bursts, gateways.nodes()),
+                new LmqMessageStore.Directories(
+                        parents, topics, queues, placement, bursts, gateways.nodes(), gateways.peers()),
                 scheduler,
                 pauses,
                 arrivals,
                 tracer,
                 meters);
+        subscribedQueues.chooseBrokersBy(message -> store.layout().hashOf(message.topic(), message.publisher()));
         layout = new LayoutAgreement(
                 new LayoutAgreement.Settings(
                         settings.brokerChoice(),
@@ -711,6 +713,15 @@ public final class DataServer implements AutoCloseable {
     /** See {@link Cluster#holdsBackNameBudget}. */
     public boolean holdsBackNameBudget() {
         return cluster.holdsBackNameBudget();
+    }
+
+    /** See {@link LmqMessageStore#awaitSafe}. */
+    public void awaitSafe(Duration limit) {
+        try {
+            store.awaitSafe(limit);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** See {@link Cluster#forget}. */

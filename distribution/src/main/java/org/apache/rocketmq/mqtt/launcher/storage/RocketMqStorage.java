@@ -139,5 +139,6 @@ public final class RocketMqStorage implements Storage {
     @Override
     public void close() {
         replays.close();
+        data.awaitSafe(parts.settings().connect().closeTimeout());
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.model;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param serial set by a store that keeps it with the message; otherwise null
  * @param user as which the publisher has logged in, without its tenant. Null for anonymous clients and backend services, and in the
  *     retained copy of a message
+ * @param formerPlaces empty unless a broker has lost the message, and it was stored again
  */
 public record Message(
         TopicName topic,
@@ -25,10 +27,24 @@ public record Message(
         long revision,
         PublishProperties properties,
         @Nullable Serial serial,
-        @Nullable String user) {
-
+        @Nullable String user,
+        List<FormerPlace> formerPlaces) {
     public Message {
         user = user == null || user.isEmpty() ? null : user;
+        formerPlaces = List.copyOf(formerPlaces);
+    }
+
+    public Message(
+            TopicName topic,
+            Payload payload,
+            Qos qos,
+            boolean retain,
+            @Nullable ClientId publisher,
+            long revision,
+            PublishProperties properties,
+            @Nullable Serial serial,
+            @Nullable String user) {
+        this(topic, payload, qos, retain, publisher, revision, properties, serial, user, List.of());
     }
 
     public Message(
@@ -64,15 +80,21 @@ public record Message(
     }
 
     public Message withRevision(long newRevision) {
-        return new Message(topic, payload, qos, retain, publisher, newRevision, properties, serial, user);
+        return new Message(topic, payload, qos, retain, publisher, newRevision, properties, serial, user, formerPlaces);
     }
 
     public Message with(PublishProperties changed) {
-        return new Message(topic, payload, qos, retain, publisher, revision, changed, serial, user);
+        return new Message(topic, payload, qos, retain, publisher, revision, changed, serial, user, formerPlaces);
     }
 
     public Message withSerial(Serial given) {
-        return new Message(topic, payload, qos, retain, publisher, revision, properties, given, user);
+        return new Message(topic, payload, qos, retain, publisher, revision, properties, given, user, formerPlaces);
+    }
+
+    public Message withFormerPlaces(List<FormerPlace> places) {
+        return places.equals(formerPlaces)
+                ? this
+                : new Message(topic, payload, qos, retain, publisher, revision, properties, serial, user, places);
     }
 
     /** @param name may have a tenant, as in a login */
@@ -86,7 +108,8 @@ public record Message(
                 revision,
                 properties,
                 serial,
-                name == null ? null : Tenant.local(name));
+                name == null ? null : Tenant.local(name),
+                formerPlaces);
     }
 
     /** The approximate size in memory, in bytes, which limits message windows. */

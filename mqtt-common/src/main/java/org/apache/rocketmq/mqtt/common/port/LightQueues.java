@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.KnownEntry;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -59,6 +61,24 @@ public interface LightQueues {
     /** Whether the master of a broker is away, or serves no light queues. A broker that is only slow has not failed. */
     boolean hasFailed(String broker);
 
+    /**
+     * How long a session still waits for the messages of a broker that has failed, because it may only be restarting. Zero
+     * for a broker that has been working, or is away for too long. Cheap.
+     */
+    default Duration restartLeft(String broker) {
+        return Duration.ZERO;
+    }
+
+    /** The {@linkplain #restartLeft restarting} broker from which the topic of a message has moved to this one; else null. Cheap. */
+    default @Nullable String movedFrom(String broker, Message message) {
+        return null;
+    }
+
+    /** Whether a broker is known to have lost the part of its log with this position. Cheap. */
+    default boolean hasLost(String broker, long position) {
+        return false;
+    }
+
     /** Whether the master of a broker answers, but has lately refused a pull from any light queue. */
     boolean refusesPulls(String broker);
 
@@ -106,7 +126,7 @@ public interface LightQueues {
      */
     boolean expectResume(QueueName queue, Map<String, KnownEntry> known);
 
-    /** Reads one queue entry again. Empty if the broker does not have it any more. */
+    /** Reads one queue entry again, or the one that has replaced it after a loss. Empty if the broker does not have it any more. */
     CompletionStage<Optional<StoredMessage>> read(Delivery.Queued entry);
 
     @FunctionalInterface

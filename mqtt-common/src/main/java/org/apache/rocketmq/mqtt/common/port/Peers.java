@@ -73,7 +73,9 @@ public interface Peers {
         /** Waits until the earlier retained messages of a topic are stored. */
         EARLIER_RETAINED(28),
         /** Asks whether the node reaches a broker that the caller does not reach. */
-        BROKER_REACH(29);
+        BROKER_REACH(29),
+        /** Asks whether the node still stores messages again that a broker has lost. */
+        RESTORING(30);
 
         private final int number;
 

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * Delivers the messages that the subscriptions of a session have at one broker in the order of its log, which is that of
  * each publisher [MQTT-4.6.0-5]. A message waits while another queue may have an earlier one that is not read yet. One
  * behind a {@linkplain LightQueues#cuts cut} also waits for those before it at the other brokers. A failure moves topics
- * without a cut, so the backlogs of several brokers are merged by the times at which they were stored.
+ * without a cut, so the backlogs of several brokers are merged by the times at which they were stored. For the time of a
+ * restart, a topic that has moved also waits for the broker that cannot be read: see {@link RestartWait}.
  *
  * <p>Only the earliest queue is asked for each message. The positions of the others are kept in a heap until they
  * {@linkplain #changed change}, so idle queues cost nothing. Event loop only; ends with the session.
@@ -91,6 +92,9 @@ final class BrokerMerge extends QueueDelivery.Merge {
     /** The other brokers do not wait for this one until it has a message. */
     private boolean isStuck;
 
+    /** Null unless a broker has lately failed. */
+    private @Nullable RestartWait restart;
+
     private boolean isChecking;
     private boolean isQosChanged;
     /** Whether a message was sent or skipped since the timer began, here or at a broker that this merge waits for. */
@@ -120,6 +124,9 @@ final class BrokerMerge extends QueueDelivery.Merge {
 
         /** Whether another broker that can be read may have older messages of a backlog. */
         boolean haveBacklogElsewhere(String broker, long storedAtMillis, boolean isLive);
+
+        /** Whether a broker may have an older message for the session, also if it cannot be read now. */
+        boolean mayHaveOlderAt(String broker, long storedAtMillis);
 
         /** Stops waiting for the backlogs of other brokers, which make no progress. */
         void giveUpBacklogsElsewhere(String broker, long storedAtMillis);
@@ -245,6 +252,10 @@ final class BrokerMerge extends QueueDelivery.Merge {
 
     /** Finds the {@link #earliest} queue, and returns its next message; null if there is none, or it must wait. */
     private @Nullable StoredMessage chooseNext() {
+        // A message of QoS 0 may pass a full window, while the wait of the earlier ones goes on.
+        if (restart != null && !isWindowFull) {
+            restart.end();
+        }
         while (true) {
             QueueDelivery first = earliest;
             // With a full window, a queue without a position has nothing that could be sent. Its next message needs
@@ -313,8 +324,34 @@ final class BrokerMerge extends QueueDelivery.Merge {
         // The other brokers may have given up this backlog. It moves again, so they wait for it again
         // (BrokerMergeTest#waitsAgainForABrokerWhoseBacklogWasGivenUpAndHasMovedSince).
         isStuck = false;
-        awaitsBacklog = awaitedCut == null && findBacklogElsewhere(session);
-        return awaitedCut != null || awaitsBacklog;
+        boolean awaitsRestart = awaitedCut == null && findRestart(session, source, next);
+        awaitsBacklog = awaitedCut == null && !awaitsRestart && findBacklogElsewhere(session);
+        return awaitedCut != null || awaitsRestart || awaitsBacklog;
+    }
+
+    /**
+     * A valve was away for {@code open}, its broker restarts, and {@code close} goes to this broker. Returns whether such a
+     * message must wait. See {@code RestartOrderTest}.
+     */
+    private boolean findRestart(Session all, QueueDelivery source, StoredMessage next) {
+        String home = context.loop.queues.movedFrom(broker, next.message());
+        return home != null
+                && !source.subscription.skipsAbsenceAt(home, next.message())
+                && all.mayHaveOlderAt(home, next.storedAtMillis())
+                && restart().begin(home, next);
+    }
+
+    private RestartWait restart() {
+        if (restart == null) {
+            restart = new RestartWait(context, queues, this::ready);
+        }
+        return restart;
+    }
+
+    /** The broker for which the next message waits because it restarts; null if there is none. */
+    @Nullable
+    String awaitedRestart() {
+        return restart == null ? null : restart.awaited();
     }
 
     /** Returns whether another broker may have a message that is older than the next one here. */
@@ -336,11 +373,13 @@ final class BrokerMerge extends QueueDelivery.Merge {
      * See {@code BrokerMergeTest#aMessageBeforeACutDoesNotWaitForAnOlderOneBehindIt}.
      */
     boolean mayHaveOlder(long storedAtMillis, boolean isOtherLive) {
+        // A backlog that was given up holds up no other broker (BrokerMergeTest#givesUpABacklogThatMakesNoProgress).
+        return !(isLive && isOtherLive) && !isStuck && expectsOlder(storedAtMillis);
+    }
+
+    /** Whether a message is expected here that may be older than a time, however long it takes. */
+    boolean expectsOlder(long storedAtMillis) {
         return nextStoredAtMillis < storedAtMillis
-                && !(isLive && isOtherLive)
-                // A backlog that was given up holds up no other broker
-                // (BrokerMergeTest#givesUpABacklogThatMakesNoProgress).
-                && !isStuck
                 && !waitsAtCut()
                 && mayHaveMessages()
                 // A queue that only lacks its route has a position too, but no known message
@@ -393,6 +432,11 @@ final class BrokerMerge extends QueueDelivery.Merge {
         hasAdvanced |= hasAnyDelivered && (awaitedCut != null || awaitsBacklog);
         if (awaitsBacklog && session != null && !findBacklogElsewhere(session)) {
             awaitsBacklog = false;
+            ready();
+        }
+        String home = awaitedRestart();
+        if (home != null && session != null && !session.mayHaveOlderAt(home, nextStoredAtMillis)) {
+            restart().end();
             ready();
         }
         if (awaitedCut != null && session != null && session.haveReachedElsewhere(broker, awaitedCut)) {
@@ -585,8 +629,9 @@ final class BrokerMerge extends QueueDelivery.Merge {
         if (isWaiting && !hasAdvanced && stopReason == StopReason.IDLE && !context.output.isWaiting()) {
             // A slow broker is awaited without limit, to keep the order
             // (OrderAcrossQueuesTest#keepsTheOrderOfMessagesAndPacketsHoweverSlowTheBrokerIs). After a failure, the
-            // messages that are in memory go first (OrderAcrossQueuesTest#stopsWaitingForAQueueThatCannotBeRead).
-            if (context.loop.queues.hasFailed(broker)) {
+            // messages that are in memory go first, unless it is only a restart
+            // (OrderAcrossQueuesTest#stopsWaitingForAQueueThatCannotBeRead).
+            if (context.loop.queues.hasFailed(broker) && !restart().canAwait(broker)) {
                 giveUpUnreadable();
             }
             if (awaitedCut != null && session != null) {
@@ -636,6 +681,9 @@ final class BrokerMerge extends QueueDelivery.Merge {
     }
 
     void close() {
+        if (restart != null) {
+            restart.close();
+        }
         Timers.cancel(timer);
     }
 }

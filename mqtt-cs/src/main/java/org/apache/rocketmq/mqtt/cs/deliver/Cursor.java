@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.backlog.QueueTally;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.queue.MessageRun;
@@ -19,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Passed;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
 import org.apache.rocketmq.mqtt.cs.Timers;
+import org.apache.rocketmq.mqtt.cs.deliver.outlet.Expiry;
 import org.apache.rocketmq.mqtt.cs.deliver.position.EarlyScan;
 import org.apache.rocketmq.mqtt.cs.deliver.position.FetchedMessages;
 import org.apache.rocketmq.mqtt.cs.deliver.position.PositionHeap;
@@ -85,6 +87,7 @@ final class Cursor {
     private boolean requesting;
 
     private boolean skipping;
+    private boolean hasPassedEntry;
 
     private int lastMessageSize = INITIAL_MESSAGE_SIZE;
     private Duration retryDelay;
@@ -106,6 +109,9 @@ final class Cursor {
 
         /** The cursor has passed a message that was sent before, or is for others. */
         void onMoved();
+
+        /** The cursor is about to pass its first entry since it has found its offset. The log may be a new one. */
+        void beforeFirstEntry();
 
         /** The cursor has passed all entries of the window. */
         void onEndOfWindow(SharedQueue queue, long offset);
@@ -175,6 +181,18 @@ final class Cursor {
                 tally.leaveOut(0);
             }
         }
+    }
+
+    /** The log position of the last unsent message in memory that expires before a time; -1 if there is none. */
+    long lastExpiringBefore(long millis) {
+        MessageWindow window = queue.window();
+        return Stream.of(window, window.early())
+                .flatMap(each -> LongStream.range(each.first(), each.end()).mapToObj(each::get))
+                .flatMap(entry -> entry.isDeliverable() ? Stream.of(entry) : entry.parts().stream())
+                .filter(each -> Expiry.isBefore(each.message(), millis) && !hasTaken(each.commitLogOffset()))
+                .mapToLong(StoredMessage::commitLogOffset)
+                .max()
+                .orElse(-1);
     }
 
     private static MessageRun runOf(StoredMessage stored) {
@@ -403,6 +421,10 @@ final class Cursor {
     }
 
     private void pass(long position, boolean staysInEntry) {
+        if (!hasPassedEntry) {
+            hasPassedEntry = true;
+            listener.beforeFirstEntry();
+        }
         offset += staysInEntry ? 0 : 1;
         isInEntry = staysInEntry;
         sentUpTo = position + 1;
@@ -498,6 +520,7 @@ final class Cursor {
 
     private void locate() {
         generation = queue.window().generation();
+        hasPassedEntry = false;
         // The broker may be ahead of the window. An offset beyond the window would look like a loss of messages, so the
         // cursor begins at its end, and skips the messages before the start position
         // (CursorTest#waitsForItsOffsetIfTheWindowHasNotReachedIt).

@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.backlog.QueueTally;
 import org.apache.rocketmq.mqtt.common.internal.port.Receipts;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.FormerPlace;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -276,6 +277,40 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     @Override
+    public void beforeFirstEntry() {
+        noteLoss();
+    }
+
+    /** Keeps the {@link LostProgress} if the session has come into a part of the log that the broker has lost since. */
+    void noteLoss() {
+        long next = Math.max(subscription.from.at(broker), sentUpTo());
+        List<Long> ahead = sentAhead().stream()
+                .filter(position -> position >= next && context.loop.queues.hasLost(broker, position))
+                .toList();
+        LostProgress before = subscription.lostProgress;
+        LostProgress.Reached reached = new LostProgress.Reached(next, ahead);
+        if ((ahead.isEmpty() && !context.loop.queues.hasLost(broker, next - 1))
+                || (before != null && before.covers(broker, reached))) {
+            return;
+        }
+        LostProgress now = LostProgress.after(before, broker, reached, context.loop.host.millis());
+        subscription.lostProgress = now;
+        if (!subscription.isEnding) {
+            now.changes(queue(), broker).forEach(context.writer::add);
+        }
+    }
+
+    /** Whether a message is restored, and was sent or omitted before its broker lost it. */
+    private boolean wasPassedBeforeLoss(StoredMessage stored) {
+        List<FormerPlace> places = stored.message().formerPlaces();
+        LostProgress kept = subscription.lostProgress;
+        if (kept != null && places.isEmpty() && stored.storedAtMillis() > kept.untilMillis()) {
+            subscription.forgetLostProgress();
+        }
+        return !places.isEmpty() && places.stream().anyMatch(subscription::hasPassed);
+    }
+
+    @Override
     public void onEndOfWindow(SharedQueue queue, long offset) {
         // The queue may then free the entries of its window. Another session of the loop could still need them
         // (QueueDeliveryTest#aQueueWithOtherReadersKeepsItsWindowAndGetsNoKnownEntry).
@@ -323,6 +358,11 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     boolean lacksRoute() {
         return unroutedFrom() != Cursor.NONE;
+    }
+
+    /** See {@link Cursor#lastExpiringBefore}. */
+    long lastExpiringBefore(long millis) {
+        return cursor == null ? -1 : cursor.lastExpiringBefore(millis);
     }
 
     /** See {@link Cursor#readIfEarly}. */
@@ -497,7 +537,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         // The queues of the matching filters do not know that this queue has the message, and may have sent it already.
         // So this queue leaves the one copy to them [MQTT-3.3.5-1]
         // (QueueDeliveryTest#aMessageThatAServiceHasAlsoAddressedToAQueueComesOnce_MQTT_3_3_5_1).
-        if (!others.isEmpty() && isOnlyNamed(next)) {
+        if ((!others.isEmpty() && isOnlyNamed(next)) || wasPassedBeforeLoss(next)) {
             skip(next);
             return Result.SKIPPED;
         }

@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.internal.backlog.UnreadQueue;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.internal.port.Offer;
 import org.apache.rocketmq.mqtt.common.internal.queue.MessageRule;
+import org.apache.rocketmq.mqtt.common.model.FormerPlace;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.QueuePosition;
@@ -178,6 +179,16 @@ public final class QueueSubscription extends SubscriptionTerms {
             }
         }
         return null;
+    }
+
+    @Override
+    boolean hasPassed(FormerPlace place) {
+        QueueDelivery delivery = find(place.broker());
+        if (delivery != null) {
+            delivery.noteLoss();
+        }
+        return (delivery == null && place.isPassedAt(from.at(place.broker())))
+                || (lostProgress != null && lostProgress.hasPassed(place));
     }
 
     /** Creates the delivery for a broker if there is none. */

@@ -201,6 +201,7 @@ public final class SessionDelivery {
     public void unsubscribe(QueueSubscription subscription) {
         if (subscriptions.remove(subscription)) {
             context.loop.detach(subscription);
+            subscription.forgetLostProgress();
             subscription.close();
             if (retained != null) {
                 retained.stop(subscription);
@@ -220,7 +221,11 @@ public final class SessionDelivery {
                 used.add(queued.queue());
             }
         }
+        boolean hasHadLoss = state.positions().keySet().stream().anyMatch(SessionField::isLost);
         for (QueueSubscription subscription : subscriptions) {
+            if (hasHadLoss && subscription.lostProgress == null) {
+                subscription.lostProgress = LostProgress.storedIn(state, subscription.queue);
+            }
             merges.sentEarlier(state.positions().getOrDefault(subscription.queue, StartPoint.EARLIEST));
             // The state searches all messages in flight for each call, which a large session cannot afford for each
             // queue.

@@ -204,7 +204,9 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
      */
     boolean haveReached(StartPoint point) {
         return point.marks().entrySet().stream()
-                .allMatch(end -> haveReached(end.getKey(), end.getValue()) || !context.output.takesFrom(end.getKey()));
+                .allMatch(end -> haveReached(end.getKey(), end.getValue())
+                        || !context.output.takesFrom(end.getKey())
+                        || awaitsRestart(end.getKey()));
     }
 
     /**
@@ -213,8 +215,26 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
      */
     boolean expectMessagesBefore(StartPoint point) {
         return point.marks().entrySet().stream()
-                .anyMatch(end ->
-                        !context.loop.queues.hasFailed(end.getKey()) && !haveReached(end.getKey(), end.getValue()));
+                .anyMatch(end -> !context.loop.queues.hasFailed(end.getKey())
+                        && !awaitsRestart(end.getKey())
+                        && !haveReached(end.getKey(), end.getValue()));
+    }
+
+    /** No answer to the client waits for the messages of a broker that wait for the restart of another. */
+    private boolean awaitsRestart(String broker) {
+        return merges.stream().anyMatch(merge -> merge.broker.equals(broker) && merge.awaitedRestart() != null);
+    }
+
+    @Override
+    public boolean mayHaveOlderAt(String broker, long storedAtMillis) {
+        InflightResender resender = window.resender();
+        if (resender != null && resender.awaitsRead(broker)) {
+            return true;
+        }
+        // The broker may have no merge yet, because no message has come from there.
+        subscriptions.stream().findAny().ifPresent(any -> any.at(broker));
+        return context.output.takesFrom(broker)
+                && merges.stream().anyMatch(merge -> merge.broker.equals(broker) && merge.expectsOlder(storedAtMillis));
     }
 
     /**
@@ -244,7 +264,11 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
     private boolean areOtherBrokersAtEnd(String broker) {
         StartPoint cut = cutBefore(broker, Cursor.NONE);
         return (cut == null || haveReachedElsewhere(broker, cut))
-                && !haveBacklogElsewhere(broker, Long.MAX_VALUE, true);
+                && !haveBacklogElsewhere(broker, Long.MAX_VALUE, true)
+                && context.loop.queues.recentPoint().marks().keySet().stream()
+                        .noneMatch(other -> !other.equals(broker)
+                                && context.loop.queues.restartLeft(other).isPositive()
+                                && mayHaveOlderAt(other, Long.MAX_VALUE));
     }
 
     @Override
@@ -270,6 +294,8 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
             BrokerMerge other = merges.get(i);
             if (!other.broker.equals(broker)
                     && other.mayHaveOlder(storedAtMillis, isLive)
+                    // What waits for the restart of a third broker holds up nothing here.
+                    && (other.awaitedRestart() == null || broker.equals(other.awaitedRestart()))
                     && isReadable(other.broker)) {
                 return true;
             }

@@ -6,7 +6,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
+import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.FormerPlace;
 import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -84,6 +86,10 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
     @Nullable
     RetainedDeduplicator deduplicator;
 
+    /** Null unless a broker has lately lost messages that the subscription had passed. */
+    @Nullable
+    LostProgress lostProgress;
+
     SubscriptionTerms(
             DeliveryContext context, QueueName queue, StartPoint from, @Nullable Absence absence, Qos granted) {
         super(queue, from);
@@ -115,6 +121,17 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
         }
         absence.learnEnd(broker);
         return absence.mayInclude(message, broker);
+    }
+
+    /**
+     * Whether a message has QoS 0 here, and a broker had failed before the client connected. All earlier ones of that broker are
+     * from the absence then, so they are skipped.
+     */
+    boolean skipsAbsenceAt(String broker, Message message) {
+        return absence != null
+                && absence.end(broker) == StartPoint.UNKNOWN
+                && message.qos().min(granted) == Qos.AT_MOST_ONCE
+                && !context.receiver.acknowledgesAll();
     }
 
     /** Delivers only the topics that pass this test from now on. Null allows all topics. */
@@ -186,6 +203,17 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
         }
         return new Unwanted(absence.latestEnd(broker), absence.latestMillis(broker), granted, now, Expiry.GRACE_MILLIS);
     }
+
+    /** No further restored message can come. */
+    void forgetLostProgress() {
+        if (lostProgress != null) {
+            lostProgress = null;
+            context.writer.add(SessionField.lostOf(queue).removal());
+        }
+    }
+
+    /** Whether the subscription has had a restored message before its broker lost it. */
+    abstract boolean hasPassed(FormerPlace place);
 
     void passed(Message message) {
         passedWithRetain += message.retain() ? 1 : 0;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.common.MixAll;
@@ -14,10 +15,12 @@ import org.apache.rocketmq.mqtt.ds.broker.health.Outage;
 import org.apache.rocketmq.mqtt.ds.broker.health.RefusedRequests;
 import org.apache.rocketmq.mqtt.ds.broker.health.Symptoms;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
+import org.apache.rocketmq.mqtt.ds.broker.log.Downtime;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogDoubts;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogStart;
 import org.apache.rocketmq.mqtt.ds.broker.log.MasterTerm;
+import org.apache.rocketmq.mqtt.ds.broker.log.Restoration;
 import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.broker.queue.BoundaryState;
 import org.apache.rocketmq.mqtt.ds.broker.queue.IndexLag;
@@ -86,6 +89,7 @@ public final class Broker {
     private final long lastRunMark;
     private final InterruptedSends interruptedSends;
     private final BoundaryState boundaryState = new BoundaryState();
+    private final Downtime downtime;
     private final LogStart logStart = new LogStart();
     private final RequestQueue offsetSearches = new RequestQueue(MAX_OFFSET_SEARCHES);
     private final RequestQueue queuePulls = new RequestQueue(MAX_QUEUE_PULLS);
@@ -94,6 +98,7 @@ public final class Broker {
     private final RequestQueue skipPulls = new RequestQueue(MAX_SKIP_PULLS);
     private final AtomicValue<CommitLogState> commitLog;
     private final AtomicValue<BrokerServers> servers;
+    private final Restoration restoration = new Restoration();
     private volatile boolean changesOrder;
     private volatile boolean hadSlave;
     private volatile boolean isForgotten;
@@ -117,6 +122,7 @@ public final class Broker {
         this.refusals = new RefusedRequests(host::nanos);
         this.refusalsOfSlaves = new RefusedRequests(host::nanos);
         this.interruptedSends = new InterruptedSends(host);
+        this.downtime = new Downtime(host::nanos);
         this.name = name;
         this.servers = new AtomicValue<>(new BrokerServers(address, true, true, List.of(), host.nanos(), host.nanos()));
         this.commitLog = new AtomicValue<>(stored == null ? CommitLogState.UNKNOWN : stored);
@@ -197,6 +203,17 @@ public final class Broker {
     /** Whether a failover could still lose messages before a mark, as far as {@link SlaveProgress} knows. */
     public boolean mayLoseBefore(long mark) {
         return hadSlave && mark > copied.end();
+    }
+
+    /** Whether one failure can take messages away that the master has confirmed: a failover, or a loss of power. */
+    public boolean mayLoseConfirmed() {
+        return isRocketMq
+                && !showsOnlyCopiedMessages()
+                && (hadSlave || !capabilities().indexesAfterFlush());
+    }
+
+    public Restoration restoration() {
+        return restoration;
     }
 
     /** Whether the name server has listed a slave at any time since this gateway started. */
@@ -291,7 +308,7 @@ public final class Broker {
         return isLeftOut() && !isForgotten;
     }
 
-    boolean isForgotten() {
+    public boolean isForgotten() {
         return isForgotten;
     }
 
@@ -404,6 +421,14 @@ public final class Broker {
     /** Whether the master answers, as far as is known. It may refuse to store messages. */
     public boolean answers() {
         return hasMaster() && !outage.get().isSilent();
+    }
+
+    /** See {@link Downtime}; zero for a broker that has been working. It notices a failure only if it is asked regularly. */
+    public Duration restartLeft() {
+        if (answers()) {
+            return downtime.whileUp();
+        }
+        return isForgotten ? Duration.ZERO : downtime.whileDown(hasMaster() ? 0 : nanosSinceListed());
     }
 
     /** Whether the master has refused the latest pull from a light queue, a short time ago. */
@@ -548,6 +573,9 @@ public final class Broker {
     /** Takes over the state that another gateway stored. Returns whether that started a new log generation. */
     boolean adopt(CommitLogState stored) {
         boolean hasOwnKnowledge = progress != null;
+        if (mark() >= 0) {
+            restoration.begin(logGeneration());
+        }
         CommitLogState before =
                 commitLog.update(now -> !hasOwnKnowledge && !stored.term().equals(now.term()) && stored.isNewerThan(now)
                         ? stored
@@ -564,6 +592,7 @@ public final class Broker {
 
     /** Starts the log generation of this state. False if it is not a new one. */
     boolean begin(CommitLogState next) {
+        restoration.begin(logGeneration());
         CommitLogState before = commitLog.update(now -> next.generation() > now.generation() ? next : now);
         return next.generation() > before.generation();
     }
@@ -647,6 +676,11 @@ public final class Broker {
     /** The first log position of the present generation. */
     public long startOfGeneration() {
         return logState().firstPosition();
+    }
+
+    /** The first log position of the generation that has followed the one of a lost position. */
+    public long startOfGenerationAfter(long lost) {
+        return logState().firstPositionAfter(lost);
     }
 
     /** Number of the log generation. After a change, offsets in the consume queues have to be found again. */

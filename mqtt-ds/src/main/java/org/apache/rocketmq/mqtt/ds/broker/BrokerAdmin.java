@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.utils.CleanupPolicyUtils;
 import org.apache.rocketmq.common.utils.QueueTypeUtils;
@@ -203,37 +203,51 @@ public final class BrokerAdmin {
 
     /** Where the log ends on the master and on the slave that is furthest. Fails if the master does not answer. */
     public CompletionStage<CommitLogEnds> ends(Broker broker) {
-        return connections.requireCheckedLog(broker, () -> askForEnds(broker));
+        return connections
+                .requireCheckedLog(broker, () -> copies(broker))
+                .thenApply(all -> new CommitLogEnds(
+                        all.master(),
+                        all.slaves().values().stream().max(Long::compare).orElse(-1L)));
     }
 
-    private CompletionStage<CommitLogEnds> askForEnds(Broker broker) {
+    /**
+     * The end offsets of a master's log, and of its copies.
+     *
+     * @param slaves by address, those that are connected and in sync
+     * @param lacksSlave whether a controller could elect a further slave, which is not connected
+     */
+    record Copies(long master, Map<String, Long> slaves, boolean lacksSlave) {}
+
+    CompletionStage<Copies> copies(Broker broker) {
         // The capabilities stay unknown while an overloaded broker does not tell its settings.
         if (broker.logEndRequest == LogEndRequest.REPLICATION_STATUS
                 || broker.capabilities().tellsLogEnd()) {
-            return replication(broker)
-                    .thenApply(status -> new CommitLogEnds(
-                            status.getMasterCommitLogMaxOffset(),
-                            slaveEnds(status).max().orElse(-1)));
+            return replication(broker).thenApply(BrokerAdmin::copiesIn);
         }
-        List<CompletableFuture<Long>> ofSlaves = broker.slaves().stream()
+        Map<String, Long> ofSlaves = new ConcurrentHashMap<>();
+        List<CompletionStage<Long>> asked = broker.slaves().stream()
                 .map(slave -> connections
                         .pulls
                         .call(slave.address(), RequestCode.GET_BROKER_RUNTIME_INFO, null)
-                        .thenApply(response -> endOf(runtimeInfo(broker, response)))
+                        .thenApply(response -> RuntimeInfo.logEnd(runtimeInfo(broker, response)))
                         .exceptionally(fault -> -1L)
-                        .toCompletableFuture())
+                        .whenComplete((end, never) -> ofSlaves.put(slave.address(), end)))
                 .toList();
         // The master is asked last, so a slave that is further has another log, as a former master does.
-        return Stages.all(ofSlaves)
-                .thenCompose(asked -> runtimeInfo(broker))
-                .thenApply(BrokerAdmin::endOf)
-                .thenApply(ofMaster -> new CommitLogEnds(
-                        ofMaster,
-                        ofSlaves.stream()
-                                .mapToLong(CompletableFuture::join)
-                                .filter(end -> end <= ofMaster)
-                                .max()
-                                .orElse(-1)));
+        return Stages.all(asked).thenCompose(done -> runtimeInfo(broker)).thenApply(figures -> {
+            long ofMaster = RuntimeInfo.logEnd(figures);
+            ofSlaves.values().removeIf(end -> end < 0 || end > ofMaster);
+            return new Copies(ofMaster, ofSlaves, false);
+        });
+    }
+
+    /** A controller elects only slaves that are in sync. */
+    private static Copies copiesIn(HARuntimeInfo status) {
+        Map<String, Long> slaves = status.getHaConnectionInfo().stream()
+                .filter(HAConnectionRuntimeInfo::isInSync)
+                .collect(Collectors.toMap(
+                        each -> String.valueOf(each.getAddr()), HAConnectionRuntimeInfo::getSlaveAckOffset, Math::min));
+        return new Copies(status.getMasterCommitLogMaxOffset(), slaves, slaves.size() < status.getInSyncSlaveNums());
     }
 
     /** The offset up to which the master and all slaves in sync have the log; 0 while one of them is not connected. */
@@ -242,9 +256,8 @@ public final class BrokerAdmin {
     }
 
     static long confirmedEndIn(HARuntimeInfo status) {
-        return slaveEnds(status).count() < status.getInSyncSlaveNums()
-                ? 0
-                : slaveEnds(status).reduce(status.getMasterCommitLogMaxOffset(), Math::min);
+        Copies copies = copiesIn(status);
+        return copies.lacksSlave() ? 0 : copies.slaves().values().stream().reduce(copies.master(), Math::min);
     }
 
     private CompletionStage<HARuntimeInfo> replication(Broker broker) {
@@ -259,19 +272,8 @@ public final class BrokerAdmin {
                 });
     }
 
-    /** A controller elects only slaves that are in sync. */
-    private static LongStream slaveEnds(HARuntimeInfo status) {
-        return status.getHaConnectionInfo().stream()
-                .filter(HAConnectionRuntimeInfo::isInSync)
-                .mapToLong(HAConnectionRuntimeInfo::getSlaveAckOffset);
-    }
-
     /** The end offsets of a commit log: of the master, and of the slave that is furthest, or -1 if none answers. */
     public record CommitLogEnds(long master, long slave) {}
-
-    private static long endOf(Map<String, String> runtimeInfo) {
-        return Long.parseLong(runtimeInfo.getOrDefault(RuntimeInfo.LOG_END, "-1"));
-    }
 
     /** Whether no client may read a topic there, by the permission of the broker or of the topic. */
     public CompletionStage<Boolean> forbidsPulls(Broker broker, String topic) {

@@ -23,13 +23,18 @@ public record BrokerProgress(long askedAtNanos, long end, long dispatchedTo, lon
     /** With {@code indexesAfterFlush}, {@code dispatchBehindBytes} starts at the last flushed message. */
     static BrokerProgress of(long askedAtNanos, long end, Map<String, String> figures, boolean indexesAfterFlush) {
         long notIndexed = RuntimeInfo.notIndexedBytes(figures);
-        long notFlushed = indexesAfterFlush ? bytes(figures.getOrDefault("remainHowManyDataToFlush", "")) : 0;
+        long notFlushed = indexesAfterFlush ? notFlushedBytes(figures) : 0;
         return new BrokerProgress(
                 askedAtNanos,
                 end,
                 end - notIndexed - notFlushed,
                 oldestSendMillis(figures),
                 RuntimeInfo.bootMillis(figures));
+    }
+
+    /** At most so many bytes at the end of the log are not on the disk. */
+    static long notFlushedBytes(Map<String, String> figures) {
+        return bytes(figures.getOrDefault("remainHowManyDataToFlush", ""));
     }
 
     /** RocketMQ 5 also puts the answers to batches into this queue. It reports 0 while one is the first. */

@@ -264,6 +264,7 @@ public final class Cluster implements AutoCloseable {
             for (Broker broker : answering()) {
                 var _ = indexes.check(broker);
             }
+            brokers.all().forEach(Broker::restartLeft);
         });
         confirming = scheduler.every(Broker.EPOCH_LEASE_MILLIS / 2, commitLogs::confirmEpochs);
         calls.sends()

@@ -43,6 +43,9 @@ public final class SendCalls {
 
     private static final Payload TRIAL_BODY = Payload.of(new byte[] {0});
 
+    /** With its defaults, a broker leaves fewer than four pages unflushed for up to ten seconds. */
+    private static final Payload FOUR_PAGES = Payload.of(new byte[4 << 12]);
+
     private final BrokerConnections connections;
     private final SendMonitor monitor;
     private final Tallies tallies;
@@ -87,6 +90,18 @@ public final class SendCalls {
         OwnOffsets own = ownOffsets.computeIfAbsent(queue, first -> new OwnOffsets());
         own.clear(); // those of a former reader stay until the garbage collector finds them
         return own;
+    }
+
+    /** Makes a broker flush its log within half a second, with a large {@linkplain TrialSends trial message}. */
+    public CompletionStage<?> urgeFlush(Broker broker) {
+        QueueAddress queue = trials.queues().apply(broker);
+        return queue == null
+                ? CompletableFuture.completedStage(null)
+                : sendOne(
+                        queue,
+                        RequestHeaders.trialProperties(connections.keys.next()),
+                        FOUR_PAGES,
+                        trials.timeoutMillis());
     }
 
     /** Whether a broker stores a {@linkplain TrialSends trial message}. */

@@ -381,6 +381,13 @@ public record QueueReader(
 
     /** Reads one message by its log position, which stays valid when the offsets of the queue change. */
     public CompletionStage<Optional<StoredMessage>> readAt(long offset, long position) {
+        return readInLog(offset, position)
+                .thenCompose(found -> found.isEmpty() && queue.broker().isOfEarlierGeneration(position)
+                        ? new RestoredSearch(this, position).run()
+                        : CompletableFuture.completedStage(found));
+    }
+
+    private CompletionStage<Optional<StoredMessage>> readInLog(long offset, long position) {
         if (offset < 0) {
             return readPart((int) (-1 - offset), position);
         }

@@ -61,6 +61,11 @@ public final class MessageCodec {
             return unique;
         }
 
+        /** For a message that is stored again. */
+        public void keepKey(String uniqueKey) {
+            GatewayStamp.put(properties, uniqueKey);
+        }
+
         /** Lets the message have the id that its receipts name. */
         public void assignId(ReceiptRequest receipt) {
             GatewayStamp.put(properties, Reference.keyOf(receipt.messageId()));
@@ -139,6 +144,7 @@ public final class MessageCodec {
         if (serial != null) {
             properties.put(MessageProperties.SERIAL, serial.series() + ' ' + serial.number());
         }
+        FormerPlaces.write(message.formerPlaces(), properties);
         ReceiptRequest receipt = message.properties().receipt();
         if (receipt != null) {
             properties.put(MessageProperties.RECEIPT_OF, receipt.text());
@@ -225,7 +231,8 @@ public final class MessageCodec {
                 revisionOf(stored),
                 properties,
                 serialOf(stored),
-                isOfGateway ? stored.getUserProperty(MessageProperties.USER) : null);
+                isOfGateway ? stored.getUserProperty(MessageProperties.USER) : null,
+                isOfGateway ? FormerPlaces.of(stored) : List.of());
     }
 
     /** A service's message with copied properties is another message. */

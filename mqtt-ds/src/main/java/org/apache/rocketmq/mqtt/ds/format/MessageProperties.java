@@ -95,6 +95,8 @@ public final class MessageProperties {
     /** Set by gateways on entries of which a light queue may get a second copy: see {@link OnceKeys}. */
     static final String ONCE = "mqttOnce";
 
+    /** Set by gateways on a message that a broker has lost: see {@link FormerPlaces}. */
+    static final String FORMER_PLACES = "mqttFormerPlaces";
     /** Set by gateways on some messages that have QoS 0 or expire: see {@link Tally}. */
     public static final String TALLY = "mqttTally";
 

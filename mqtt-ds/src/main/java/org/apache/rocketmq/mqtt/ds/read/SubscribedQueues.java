@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.Offer;
@@ -25,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.KnownEntry;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -41,6 +44,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketIndex;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
@@ -90,6 +94,7 @@ public final class SubscribedQueues implements LightQueues, BrokerListener {
     private final Allowance endRequests;
 
     private final Map<Source, Meters.Counter> arrivals = new EnumMap<>(Source.class);
+    private volatile ToIntFunction<Message> brokerHash = message -> 0;
     private final LongAdder fromOthers = new LongAdder();
     private volatile List<StartPoint> cuts = List.of();
     private final QueueReader.Replication replication;
@@ -230,6 +235,38 @@ public final class SubscribedQueues implements LightQueues, BrokerListener {
     public boolean hasFailed(String name) {
         Broker broker = cluster.broker(name);
         return broker == null || !broker.answers() || !broker.capabilities().hasLightQueues();
+    }
+
+    @Override
+    public Duration restartLeft(String name) {
+        Broker broker = cluster.broker(name);
+        return broker == null ? Duration.ZERO : broker.restartLeft();
+    }
+
+    @Override
+    public @Nullable String movedFrom(String name, Message message) {
+        Broker home = null;
+        for (Broker each : cluster.allBrokers()) {
+            if (!each.name().equals(name) && each.restartLeft().isPositive()) {
+                Broker best = home == null ? cluster.broker(name) : home;
+                int hash = brokerHash.applyAsInt(message);
+                home = best != null && TopicQueues.affinity(hash, each) > TopicQueues.affinity(hash, best)
+                        ? each
+                        : home;
+            }
+        }
+        return home == null ? null : home.name();
+    }
+
+    /** The hash that selects the broker of a message. To be called before the start. */
+    public void chooseBrokersBy(ToIntFunction<Message> hash) {
+        brokerHash = hash;
+    }
+
+    @Override
+    public boolean hasLost(String name, long position) {
+        Broker broker = cluster.broker(name);
+        return broker != null && broker.isOfEarlierGeneration(position);
     }
 
     @Override

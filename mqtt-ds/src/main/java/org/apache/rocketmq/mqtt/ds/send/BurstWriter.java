@@ -44,7 +44,7 @@ final class BurstWriter {
 
     private final Senders senders;
     private final ReferenceWriter references;
-    final StoredReferences storedReferences;
+
     private final Meters.Counter copies;
 
     /** A message that is in its parent topic, and not yet in its light queues. */
@@ -71,21 +71,12 @@ final class BurstWriter {
         Identity identity() {
             return publication.original().outgoing().identity();
         }
-
-        /**
-         * A message of QoS 0 is left out of a restored reference: subscribers may have got it before the failover.
-         * See {@code FailoverTest#restoresALostReferenceForTheMessagesThatTheNewMasterHas}.
-         */
-        long positionToRestore() {
-            return publication.isAtMostOnce() ? ArrivalListener.UNKNOWN : stored.position(); // [MQTT-4.3.1-1]
-        }
     }
 
     BurstWriter(ReferenceWriter references, Meters meters) {
         this.senders = references.senders();
         this.references = references;
-        this.storedReferences = new StoredReferences(references, meters);
-        senders.cluster().listen(storedReferences);
+
         this.copies = meters.counter("mqtt_store_reference_copies");
     }
 
@@ -127,6 +118,9 @@ final class BurstWriter {
             if (fault != null || !each.hasSubscribers()) {
                 if (firstFault == null && each.comesAgainAfter(fault)) {
                     firstFaults.put(each.message().publisher(), fault);
+                }
+                if (fault == null) {
+                    senders.keepSpareWithoutEntry(each, original.join());
                 }
                 each.finish(fault);
             } else if (firstFault != null && !each.isAtMostOnce()) {
@@ -209,9 +203,11 @@ final class BurstWriter {
         reference.identify(identityOf(messages.stream().map(Unlisted::identity).toList(), content, broker));
         return references.store(ReferenceWriter.senderOf(content), entry).handle((stored, fault) -> {
             if (fault == null) {
-                List<Long> positions =
-                        messages.stream().map(Unlisted::positionToRestore).toList();
-                storedReferences.add(content, positions, reference, stored);
+                for (int number = 0; number < messages.size(); number++) {
+                    Publication each = messages.get(number).publication();
+                    senders.keepSpare(
+                            each, each.original(), messages.get(number).stored(), placeIn(stored, number));
+                }
                 references.announce(entry, stored, number -> {
                     // If the reference may be stored twice, subscribers must read the queue. With the second reference
                     // from memory, they could get the first reference after later messages.
@@ -230,11 +226,16 @@ final class BurstWriter {
         });
     }
 
+    private static long placeIn(Stored reference, int number) {
+        return reference.position() == ArrivalListener.UNKNOWN
+                ? ArrivalListener.UNKNOWN
+                : reference.position() + number;
+    }
+
     /**
      * The keys by which readers know a second copy of the messages of a reference. The first send of the reference has
      * keys if any of its messages would have had a key in its own first send. The result holds only these keys and not
-     * the messages, because {@link StoredReferences} keeps it outside the memory limit.
-     * See {@code BurstWriterTest#aReferenceKeepsOnlyTheKeysThatItNames}.
+     * the messages. See {@code BurstWriterTest#aReferenceKeepsOnlyTheKeysThatItNames}.
      */
     static Identity identityOf(List<Identity> own, Reference content, Broker broker) {
         List<String> keys = own.stream()
@@ -337,8 +338,8 @@ final class BurstWriter {
 
     private CompletionStage<Void> store(Publication publication, Stored original, Publication.Send copy) {
         copies.increment();
-        return senders.store(publication, copy)
-                .thenAccept(stored -> storedReferences.add(publication, original, stored));
+        senders.keepSpareWithoutEntry(publication, original);
+        return senders.store(publication, copy).thenApply(stored -> null);
     }
 
     /**
@@ -359,6 +360,7 @@ final class BurstWriter {
             String id = found.map(Reference::idIn).orElse(null);
             // The message is of no burst, so it has named its light queues itself.
             if (id == null) {
+                senders.keepSpare(publication, publication.original(), stored, stored.position());
                 return CompletableFuture.completedStage(null);
             }
             return findReference(id, stored)
@@ -395,7 +397,7 @@ final class BurstWriter {
             senders.announce(queues, reference.broker(), reference.position() + number, null);
             // We acknowledge the message, so we must restore its entry after a failover. The gateway that sent the
             // reference may never have learned that it was stored.
-            storedReferences.add(publication, message, reference);
+            senders.keepSpare(publication, publication.original(), message, placeIn(reference, number));
             return senders.dropped()
                     .queuesWithout(reference)
                     .thenCompose(lacking -> senders.replaceEntries(publication, publication.original(), lacking));

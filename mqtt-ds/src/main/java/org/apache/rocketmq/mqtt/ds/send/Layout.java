@@ -36,7 +36,7 @@ public record Layout(BrokerChoice choice, Set<String> brokers, boolean skipsSlas
     }
 
     /** Selects the broker. */
-    int hashOf(TopicName topic, @Nullable ClientId publisher) {
+    public int hashOf(TopicName topic, @Nullable ClientId publisher) {
         return choice.hashOf(topic, publisher, skipsSlash);
     }
 

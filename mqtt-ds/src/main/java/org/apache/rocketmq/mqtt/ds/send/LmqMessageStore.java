@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -31,6 +32,7 @@ import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
@@ -51,12 +53,17 @@ import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores each message once, under its parent topic; the broker indexes it in the light queues of all matching filters.
  * The messages of each publisher keep their order; those of different publishers are sent in parallel. Any thread.
  */
 public final class LmqMessageStore implements MessageStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LmqMessageStore.class);
+    private static final Duration STOP_TURN = Duration.ofMillis(20);
 
     private final Host host;
     private final SendSettings settings;
@@ -68,7 +75,9 @@ public final class LmqMessageStore implements MessageStore {
     private final Meters.Counter lateAnswers;
     private final LongAdder appended = new LongAdder();
     private final AtomicLong pendingBytes = new AtomicLong();
-    private final LoopWorkers<ClientId, Publication> sequences;
+    private final Pipeline pipeline;
+    private final Spares spares;
+    private final Restorer restorer;
     private final Senders senders;
     private final @Nullable ReplicationWaiter replication;
     private final WillBursts wills;
@@ -112,6 +121,7 @@ public final class LmqMessageStore implements MessageStore {
                         meters,
                         settings.storeTimeout().multipliedBy(3)),
                 cluster::possible,
+                cluster.commitLogs()::refreshMark,
                 new SendBarrier(settings.brokerChoice(), loops::ofCaller),
                 scheduler,
                 pauses,
@@ -128,21 +138,22 @@ public final class LmqMessageStore implements MessageStore {
                 arrivals::recipientsOf,
                 new SendResultLog(meters, host::nanos),
                 replication);
+        this.spares = new Spares(cluster, scheduler, settings.spareMemory(), meters);
         this.senders = new Senders(
                 context,
-                new LoopWorkers<>((key, all) -> new OrderedSender(key, context, all)),
+                OrderedSender.workers(context),
                 settings,
                 cluster,
                 arrivals,
-                new Offers(settings, arrivals, cluster, directories.nodes()));
-        ReferenceWriter writer =
-                new ReferenceWriter(senders, directories.bursts(), meters.counter("mqtt_store_references"));
-        BurstWriter bursts = new BurstWriter(writer, meters);
-        SharedBursts shared = new SharedBursts(senders, bursts, meters);
-        this.sequences = new LoopWorkers<>((key, all) -> new PublisherSequence(key, senders, bursts, shared, all));
-        this.wills = new WillBursts(senders, bursts);
-        this.orphans = bookmarks -> new OrphanedBursts(senders, bursts.storedReferences, directories, bookmarks);
-        this.references = new DispatchWriter(writer, tracer, meters);
+                new Offers(settings, arrivals, cluster, directories.nodes()),
+                spares);
+        this.pipeline = Pipeline.of(senders, directories.bursts(), meters);
+        this.restorer = new Restorer(
+                Pipeline.of(senders.withOwnQueues(), directories.bursts(), meters), directories.peers(), meters);
+        cluster.listen(restorer);
+        this.wills = new WillBursts(senders, pipeline.bursts());
+        this.orphans = bookmarks -> new OrphanedBursts(pipeline.references(), directories, bookmarks);
+        this.references = new DispatchWriter(pipeline.references(), tracer, meters);
         this.replies = new ReplySender(cluster, settings.sendTimeout().toMillis(), meters);
         this.routeCheck = new RouteCheck(queues.routes());
         this.routeRequests = new RouteRequestWriter(
@@ -160,7 +171,8 @@ public final class LmqMessageStore implements MessageStore {
             QueueDirectory queues,
             QueuePlacement placement,
             RecentBursts bursts,
-            Nodes nodes) {}
+            Nodes nodes,
+            Peers peers) {}
 
     public OrphanedBursts orphanedBursts(Bookmarks bookmarks) {
         return orphans.apply(bookmarks);
@@ -183,6 +195,25 @@ public final class LmqMessageStore implements MessageStore {
     @Override
     public CompletionStage<Void> afterHold() {
         return senders.context().barrier().afterHold();
+    }
+
+    /** Blocks until the acknowledged messages are safe without this gateway, or the time is over. For a planned stop. */
+    public void awaitSafe(Duration limit) throws InterruptedException {
+        spares.hurry();
+        long deadline = host.nanos() + limit.toNanos();
+        while ((spares.areWorthAWait() || restorer.waiting() > 0) && deadline - host.nanos() > 0) {
+            host.sleep(STOP_TURN);
+        }
+        if (restorer.waiting() > 0) {
+            LOG.error(
+                    "the gateway stops before it has stored {} acknowledged messages again that brokers have lost",
+                    restorer.waiting());
+        }
+        spares.counts()
+                .forEach((broker, messages) -> LOG.warn(
+                        "broker={} has not shown that its disk and its slaves have the last {} messages, and the gateway stops",
+                        broker,
+                        messages));
     }
 
     /** The number of messages that were published at this gateway. */
@@ -271,7 +302,13 @@ public final class LmqMessageStore implements MessageStore {
 
     private Publication route(
             Message message, Set<QueueName> targets, @Nullable Once deduplication, @Nullable PublishHistory history) {
-        return prepare(parents.toStore(message.topic()), message, targets, deduplication, history);
+        return prepare(
+                parents.toStore(message.topic()),
+                message,
+                targets,
+                deduplication,
+                history,
+                message.qos() != Qos.AT_MOST_ONCE);
     }
 
     private CompletionStage<Void> storeRouted(Publication publication) {
@@ -306,7 +343,7 @@ public final class LmqMessageStore implements MessageStore {
 
     @Override
     public boolean isAnnouncing(ClientId publisher) {
-        return sequences.has(publisher);
+        return pipeline.sequences().has(publisher);
     }
 
     /**
@@ -319,8 +356,8 @@ public final class LmqMessageStore implements MessageStore {
             lateAnswers.increment();
             return CompletableFuture.completedStage(null);
         }
-        return store(
-                prepare(settings.dispatchTopicFor(message.topic()), message, List.of(waiting), deduplication, null));
+        return store(prepare(
+                settings.dispatchTopicFor(message.topic()), message, List.of(waiting), deduplication, null, false));
     }
 
     /** Passes an answer to a waiting producer. Uses memory like other messages, since brokers may be slow. */
@@ -358,7 +395,12 @@ public final class LmqMessageStore implements MessageStore {
             BooleanSupplier permit) {
         dispatched.increment();
         Publication copy = prepare(
-                settings.dispatchTopicFor(message.topic()), message, missing, new Once(key, mayBeStored, permit), null);
+                settings.dispatchTopicFor(message.topic()),
+                message,
+                missing,
+                new Once(key, mayBeStored, permit),
+                null,
+                false);
         if (since != null) {
             copy.original().outgoing().identify(Outgoing.Identity.of(MessageCodec.uniqueKeyOf(key), since));
         }
@@ -371,13 +413,15 @@ public final class LmqMessageStore implements MessageStore {
     }
 
     /** Stores an unacknowledged message again, in one queue of its client. Keeps the order per client and topic. */
-    CompletionStage<Void> storeFor(ClientId client, Message message, QueueName target, Map<String, String> properties) {
+    CompletionStage<Void> storeFor(ClientId client, Message given, QueueName target, Map<String, String> properties) {
+        Message message = given.withFormerPlaces(List.of());
         MessageCodec.Encoded encoded = senders.encode(message);
         encoded.properties().putAll(properties);
         SenderKey sender =
                 new SenderKey(Namespaces.topicFor(message.topic(), settings.retryTopic()), message.topic(), client);
-        Publication copy = Publication.alone(message, senders.prepare(sender, encoded, List.of(target), null));
-        return withMemory(copy, () -> storeAtOnce(copy));
+        Publication copy =
+                Publication.alone(message, senders.prepare(sender, encoded, List.of(target), null), properties);
+        return withMemory(copy, () -> pipeline.storeAtOnce(copy));
     }
 
     /** Stores arrival notices in the feed of another gateway, at a broker unless that takes none. */
@@ -389,7 +433,7 @@ public final class LmqMessageStore implements MessageStore {
                 keyOf(settings.notifyRetryTopic(), message), senders.encode(message), List.of(queue), null);
         send.outgoing().allowWithoutSlave();
         send.outgoing().prefer(senders.cluster().broker(brokerName));
-        Publication notice = Publication.alone(message, send);
+        Publication notice = Publication.alone(message, send, null);
         return withMemory(
                 notice,
                 () -> senders.submit(send.sender(), send.outgoing())
@@ -399,13 +443,17 @@ public final class LmqMessageStore implements MessageStore {
     /**
      * @param deduplication null if the message may be stored twice rather than lost
      * @param history null if subscribers must read the message from the broker
+     * @param getsSpare false if nobody relies on the message, or if it is made again after a loss, like the copy of a service's
      */
     private Publication prepare(
             String parent,
-            Message message,
+            Message given,
             Collection<QueueName> targets,
             @Nullable Once deduplication,
-            @Nullable PublishHistory history) {
+            @Nullable PublishHistory history,
+            boolean getsSpare) {
+        // A dead letter is a new message in other queues, and their readers must not skip it.
+        Message message = given.withFormerPlaces(List.of());
         List<List<QueueName>> portions = DispatchLists.portions(targets);
         // RocketMQ adds no message of such a topic, for example a batch topic, to light queues. So backend services
         // read the original, and subscribers get copies from the dispatch topic.
@@ -443,7 +491,11 @@ public final class LmqMessageStore implements MessageStore {
         if (settings.isDispatchTopic(parent)) { // the service has its acknowledgement already
             sends.forEach(send -> send.outgoing().allowWithoutSlave());
         }
-        return new Publication(message, sends, deduplication, history, new CompletableFuture<>());
+        if (getsSpare) {
+            sends.forEach(send -> send.outgoing().followRestored());
+        }
+        return new Publication(
+                message, sends, deduplication, history, getsSpare ? Map.of() : null, new CompletableFuture<>());
     }
 
     private CompletionStage<Void> store(Publication publication) {
@@ -456,7 +508,7 @@ public final class LmqMessageStore implements MessageStore {
             senders.context().barrier().enter(publication.message().publisher(), publication.done(), () -> {
                 Publication due = inPresentLayout(publication);
                 if (followsMessages(due) || !wills.takeIfWill(due)) {
-                    storeInOrder(due);
+                    pipeline.storeInOrder(due);
                 }
             });
         });
@@ -485,32 +537,14 @@ public final class LmqMessageStore implements MessageStore {
      */
     private boolean followsMessages(Publication publication) {
         ClientId publisher = publication.message().publisher();
-        return publication.deduplication() != null && publisher != null && sequences.has(publisher);
+        return publication.deduplication() != null
+                && publisher != null
+                && pipeline.sequences().has(publisher);
     }
 
     private SenderKey keyOf(String parent, Message message) {
         ClientIdUse use = settings.isDispatchTopic(parent) ? ClientIdUse.NONE : settings.clientIdUse();
         return new SenderKey(parent, message.topic(), message.publisher(), use);
-    }
-
-    private void storeInOrder(Publication publication) {
-        ClientId publisher = publication.message().publisher();
-        // A message without subscribers needs no order across topics. But if earlier messages wait in the sequence, it
-        // goes there too: it would reach the sender of its topic before them.
-        // (PublisherSequenceTest#aMessageWithoutSubscribersDoesNotOvertakeOneOfItsTopicThatWaits_MQTT_4_6_0_5)
-        if (publisher == null || (!publication.hasSubscribers() && !sequences.has(publisher))) {
-            storeAtOnce(publication);
-            return;
-        }
-        senders.searchEarly(publication.original());
-        sequences.add(publisher, publication);
-    }
-
-    /** Keeps only the order of the message's sender. */
-    private void storeAtOnce(Publication publication) {
-        if (!publication.failIfWithdrawn()) {
-            senders.store(publication).whenComplete((stored, fault) -> publication.finish(fault));
-        }
     }
 
     /** Starts to store a message, unless it is too large or there is no memory left. */
@@ -527,8 +561,10 @@ public final class LmqMessageStore implements MessageStore {
         if (full != null) {
             return CompletableFuture.failedStage(full);
         }
-        CompletionStage<Void> done =
-                publication.done().whenComplete((stored, fault) -> pendingBytes.addAndGet(-weight));
+        CompletionStage<Void> acknowledged = publication.spareProperties() == null
+                ? publication.done()
+                : publication.done().thenCompose(stored -> spares.awaitRoom());
+        CompletionStage<Void> done = acknowledged.whenComplete((stored, fault) -> pendingBytes.addAndGet(-weight));
         start.run();
         return done;
     }

@@ -56,6 +56,10 @@ final class OrderedSender extends LoopWorkers.Worker<List<Outgoing>> {
         this.attempts = new SendAttempts(key, context);
     }
 
+    static LoopWorkers<SenderKey, List<Outgoing>> workers(SendContext context) {
+        return new LoopWorkers<>((key, all) -> new OrderedSender(key, context, all));
+    }
+
     /** Queues messages, and starts the search for those that may be stored already. */
     @Override
     void add(List<Outgoing> messages) {

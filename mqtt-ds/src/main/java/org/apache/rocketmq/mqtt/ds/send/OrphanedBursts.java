@@ -18,12 +18,13 @@ import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores the references that a failover has lost, if their gateway has ended; a running one has {@link StoredReferences}. For each
+ * Restores the references that a failover has lost, if their gateway has ended; a running one has {@link Spares}. For each
  * broker, a bookmark has the log generation up to which that is done. One gateway holds this duty.
  */
 public final class OrphanedBursts implements Duties.Duty {
@@ -33,11 +34,10 @@ public final class OrphanedBursts implements Duties.Duty {
     private static final String PREFIX = "feed/restored/";
     private static final long INTERVAL_MILLIS = 1_000;
     /** A gateway that is still listed after this time has restored its own references. A lease lasts at most ten minutes. */
-    private static final long PATIENCE_NANOS =
-            StoredReferences.PATIENCE.plusMinutes(10).toNanos();
+    private static final long PATIENCE_NANOS = Restorer.PATIENCE.plusMinutes(10).toNanos();
 
     private final Senders senders;
-    private final StoredReferences references;
+    private final ReferenceWriter references;
     private final LmqMessageStore.Directories directories;
     private final Bookmarks bookmarks;
     private volatile @Nullable Rounds rounds;
@@ -45,12 +45,8 @@ public final class OrphanedBursts implements Duties.Duty {
     /** A finished search, which has left out the bursts of some gateways. */
     private record Search(long generation, Set<String> livingWriters, long sinceNanos) {}
 
-    OrphanedBursts(
-            Senders senders,
-            StoredReferences references,
-            LmqMessageStore.Directories directories,
-            Bookmarks bookmarks) {
-        this.senders = senders;
+    OrphanedBursts(ReferenceWriter references, LmqMessageStore.Directories directories, Bookmarks bookmarks) {
+        this.senders = references.senders();
         this.references = references;
         this.directories = directories;
         this.bookmarks = bookmarks;
@@ -159,18 +155,28 @@ public final class OrphanedBursts implements Duties.Duty {
                 parts.get(0).burst(),
                 parts.stream().map(LastBursts.Part::target).toList(),
                 bits);
-        List<Long> positions = reference.targets().stream()
-                .map(each -> broker.positionOf(each.logOffset()))
-                .toList();
         List<String> keys = IntStream.range(0, parts.size())
                 .mapToObj(number -> parts.get(number).qos() == Qos.EXACTLY_ONCE
                         ? parts.get(number).uniqueKey()
                         : reference.keyOfMessage(number, broker.name()))
                 .toList();
-        return references.restoreIfMissing(
-                broker,
-                reference,
-                positions,
-                new Outgoing.Identity(() -> keys, StartPoint.EARLIEST.with(broker.name(), positions.get(0))));
+        long first = broker.positionOf(parts.getFirst().target().logOffset());
+        return storeIfMissing(
+                broker, reference, new Outgoing.Identity(() -> keys, StartPoint.EARLIEST.with(broker.name(), first)));
+    }
+
+    private CompletionStage<Void> storeIfMissing(Broker broker, Reference reference, Outgoing.Identity identity) {
+        if (reference.queues().isEmpty()) {
+            return CompletableFuture.completedStage(null);
+        }
+        long generation = broker.logGeneration();
+        Outgoing outgoing = references.outgoing(reference, broker, true, () -> broker.logGeneration() == generation);
+        outgoing.identify(identity);
+        return senders.submit(ReferenceWriter.senderOf(reference), outgoing).thenAccept(stored -> {
+            if (!stored.wasFound()) {
+                LOG.info("broker={} reference={} was lost, and is stored again", broker, reference.id());
+            }
+            senders.announce(outgoing.queues(), broker, ArrivalListener.UNKNOWN, null);
+        });
     }
 }

@@ -136,6 +136,8 @@ final class Outgoing {
     private Collection<QueueName> queues = List.of(); // set before the sender owns the message
     private @Nullable SenderKey ownKey; // set before the sender owns the message
     private Identity identity; // set before the sender owns the message
+    private boolean insists; // set before the sender owns the message
+    private boolean followsRestored; // set before the sender owns the message
     private boolean hasOwnKey; // set before the sender owns the message
     private boolean needsSlave = true; // set before the sender owns the message
     private @Nullable Search earlySearch; // set before the sender owns the message
@@ -222,6 +224,28 @@ final class Outgoing {
     /** The message goes there while that broker is in use. To be called before it is added to its sender. */
     void prefer(@Nullable Broker broker) {
         preferredBroker = broker;
+    }
+
+    /** The message goes there while that broker has a master. To be called before it is added to its sender. */
+    void insistOn(Broker broker) {
+        preferredBroker = broker;
+        insists = true;
+    }
+
+    boolean insists() {
+        return insists;
+    }
+
+    /** The message must not overtake those that a broker has lost. To be called before it is added to its sender. */
+    void followRestored() {
+        followsRestored = true;
+    }
+
+    /** Whether the message must wait for the {@link Restorer}, or until it is known whether the broker has lost any. */
+    boolean awaitsRestored(Broker broker) {
+        return followsRestored
+                && broker.mayLoseConfirmed()
+                && (broker.mayHaveOtherLog() || broker.restoration().holdsBack(broker.logGeneration()));
     }
 
     @Nullable

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param sends the message under its parent topic, then copies for the light queues that it cannot name
  * @param deduplication null if the message may be stored twice rather than lost
  * @param history null if subscribers must read the message from the broker
+ * @param spareProperties null if the message gets no {@link Spare}; otherwise see {@link Spare#own}
  * @param done completes when the message is stored and announced
  */
 record Publication(
@@ -26,11 +28,12 @@ record Publication(
         List<Send> sends,
         @Nullable Once deduplication,
         @Nullable PublishHistory history,
+        @Nullable Map<String, String> spareProperties,
         CompletableFuture<Void> done) {
 
     /** A message that is stored by itself and read from the broker. */
-    static Publication alone(Message message, Send send) {
-        return new Publication(message, List.of(send), null, null, new CompletableFuture<>());
+    static Publication alone(Message message, Send send, @Nullable Map<String, String> spareProperties) {
+        return new Publication(message, List.of(send), null, null, spareProperties, new CompletableFuture<>());
     }
 
     /** One RocketMQ message and its light queues. */
@@ -49,7 +52,15 @@ record Publication(
         }
         List<Send> all = new ArrayList<>(sends);
         all.set(0, new Send(sender, old.outgoing, old.queues));
-        return new Publication(message, all, deduplication, history, done);
+        return new Publication(message, all, deduplication, history, spareProperties, done);
+    }
+
+    /** Whether an earlier attempt may have stored one of the sends without its light queues. */
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
+    boolean mayBeInBurst(Send send) {
+        return send == original()
+                && message.publisher() != null
+                && !send.queues().isEmpty();
     }
 
     boolean hasCopies() {

@@ -64,12 +64,10 @@ record SendAttempts(SenderKey key, SendContext context) {
             // any message would go. (SendAttemptsTest#leavesAPreferredBrokerThatTakesNoMessages)
             // (SendAttemptsTest#leavesAPreferredBrokerWithoutLightQueues)
             // (SendAttemptsTest#leavesAPreferredBrokerAtItsQuota)
-            QueueAddress there = preferred != null
-                            && preferred.takesMessages()
-                            && preferred.delivers()
-                            && !preferred.hasReachedQuota()
-                    ? queues.queueAt(preferred, hash())
-                    : null;
+            QueueAddress there =
+                    preferred != null && (message.insists() ? preferred.hasMaster() : addsEntries(preferred))
+                            ? queues.queueAt(preferred, hash())
+                            : null;
             return there == null ? context.layout().home(queues, key.topic(), key.publisher(), hash()) : there;
         }
         // A bound message, such as a reference, cannot move to another broker. With RETRY it would wait for its broker
@@ -79,6 +77,10 @@ record SendAttempts(SenderKey key, SendContext context) {
             throw new GatewayException(Category.REFUSED, only + " takes no messages of topic " + key.parent());
         }
         return queue;
+    }
+
+    private static boolean addsEntries(Broker broker) {
+        return broker.takesMessages() && broker.delivers() && !broker.hasReachedQuota();
     }
 
     /**
@@ -162,7 +164,9 @@ record SendAttempts(SenderKey key, SendContext context) {
     }
 
     private boolean canLeave(Outgoing message, QueueAddress home) {
-        return context.placement().isPrepared(home.broker(), message.properties) && !needsConnection(message, home);
+        return context.placement().isPrepared(home.broker(), message.properties)
+                && !needsConnection(message, home)
+                && !message.awaitsRestored(home.broker());
     }
 
     /**
@@ -387,7 +391,11 @@ record SendAttempts(SenderKey key, SendContext context) {
         CompletionStage<Void> connected = needsConnection(message, home)
                 ? context.calls().sends().connect(home)
                 : CompletableFuture.completedStage(null);
-        return Stages.all(List.of(connected, context.placement().prepare(home.broker(), message.properties)))
+        CompletionStage<Void> checked =
+                message.awaitsRestored(home.broker()) && home.broker().mayHaveOtherLog()
+                        ? context.checkLog().apply(home.broker())
+                        : CompletableFuture.completedStage(null);
+        return Stages.all(List.of(connected, checked, context.placement().prepare(home.broker(), message.properties)))
                 .thenComposeAsync(
                         prepared -> sendIfAllowed(message, home),
                         context.loops().ofCaller());
@@ -400,6 +408,9 @@ record SendAttempts(SenderKey key, SendContext context) {
     private CompletionStage<Stored> sendIfAllowed(Outgoing message, QueueAddress home) {
         if (message.isLate()) {
             return CompletableFuture.failedStage(late());
+        }
+        if (message.awaitsRestored(home.broker())) {
+            return retry(home.broker() + " may have lost earlier messages, which come first");
         }
         message.notePauses(context.pauses(), context.nodes());
         // The client may have moved meanwhile, and its new gateway may have stored the message. The next attempt

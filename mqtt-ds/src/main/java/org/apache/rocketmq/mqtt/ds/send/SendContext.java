@@ -2,7 +2,9 @@
 package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.Collection;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
@@ -25,6 +27,7 @@ record SendContext(
         BatchSender batches,
         DuplicateCheck duplicates,
         Supplier<Collection<Broker>> possible,
+        Function<Broker, CompletionStage<Void>> checkLog,
         SendBarrier barrier,
         Scheduler scheduler,
         PauseDetector pauses,

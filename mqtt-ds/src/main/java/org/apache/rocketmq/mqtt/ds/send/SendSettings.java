@@ -22,6 +22,11 @@ public record SendSettings(
     public static final int LARGEST_MESSAGE =
             Integer.getInteger("com.rocketmq.remoting.frameMaxLength", 1 << 24) - (1 << 16);
 
+    /** For the {@link Spares}, beside {@link #pendingMemory}. */
+    long spareMemory() {
+        return pendingMemory / 2;
+    }
+
     /** Stores the copies and references for messages of an MQTT topic. */
     String dispatchTopicFor(TopicName topic) {
         return Namespaces.topicFor(topic, dispatchTopic);

@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,7 +40,8 @@ record Senders(
         SendSettings settings,
         Cluster cluster,
         ArrivalListener arrivals,
-        Offers offers) {
+        Offers offers,
+        Spares spares) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Senders.class);
 
@@ -47,6 +50,11 @@ record Senders(
 
     /** See {@link Content#stream}: announcing to this gateway's own subscribers never fails. */
     static final long OWN_STREAM = 0;
+
+    /** The same with queues of its own. */
+    Senders withOwnQueues() {
+        return new Senders(context, OrderedSender.workers(context), settings, cluster, arrivals, offers, spares);
+    }
 
     /** For a message that only gateways read. Gives it a new unique key, and leaves room for its light queues. */
     MessageCodec.Encoded encode(Message message) {
@@ -120,7 +128,7 @@ record Senders(
         return prepare(senderOfCopies(message), encode(message), queues, once, isWanted);
     }
 
-    private SenderKey senderOfCopies(Message message) {
+    SenderKey senderOfCopies(Message message) {
         return new SenderKey(settings.dispatchTopicFor(message.topic()), message.topic(), message.publisher());
     }
 
@@ -181,6 +189,29 @@ record Senders(
         return storeAndAnnounce(publication, send, false);
     }
 
+    /**
+     * Keeps a stored message until it is safe, unless it needs no spare.
+     *
+     * @param place see {@link Spare#place}
+     */
+    void keepSpare(Publication publication, Send send, Stored stored, long place) {
+        Map<String, String> own = publication.spareProperties();
+        if (own != null && stored.broker().mayLoseConfirmed()) {
+            String key = Objects.requireNonNull(
+                    publication.original().outgoing().properties.get(MessageProperties.UNIQUE_KEY));
+            long position = place == ArrivalListener.UNKNOWN ? place : stored.position();
+            spares.keep(
+                    stored.broker(),
+                    new Spare(publication.message(), send.sender(), send.queues(), key, own, position, place));
+        }
+    }
+
+    /** The same for a message of a burst that gets its entry elsewhere, or none. */
+    void keepSpareWithoutEntry(Publication publication, Stored stored) {
+        Send original = publication.original();
+        keepSpare(publication, new Send(original.sender(), original.outgoing(), List.of()), stored, stored.position());
+    }
+
     DroppedEntries dropped() {
         return new DroppedEntries(context.calls());
     }
@@ -232,6 +263,10 @@ record Senders(
                             ? new Content(publication.message(), OWN_STREAM)
                             : null;
                     if (fault == null) {
+                        // A message that a search has found may be of a burst: see BurstWriter.addToQueuesIfMissing.
+                        if (!stored.wasFound() || !publication.mayBeInBurst(send)) {
+                            keepSpare(publication, send, stored, stored.position());
+                        }
                         long position = isOfOtherSender(send, stored) ? ArrivalListener.UNKNOWN : stored.position();
                         if (!send.queues().isEmpty()) {
                             offers.stored(publication.message(), stored.broker(), position, Part.WHOLE.number());

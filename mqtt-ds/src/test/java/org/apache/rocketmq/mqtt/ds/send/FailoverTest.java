@@ -35,6 +35,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.NoPeers;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -260,23 +261,6 @@ final class FailoverTest {
         assertThat(announced).containsExactly(START, ArrivalListener.UNKNOWN);
     }
 
-    @Test
-    void restoresALostReferenceForTheMessagesThatTheNewMasterHas() throws Exception {
-        LmqMessageStore store = start(new TestSettings(names.address()));
-        done(burst(store, Qos.AT_LEAST_ONCE, Qos.AT_MOST_ONCE, Qos.AT_LEAST_ONCE, Qos.AT_LEAST_ONCE));
-        Reference lost = first.references().get(0);
-
-        failOver(lost.targets().get(3).logOffset());
-        done(cluster.commitLogs().refreshMark(broker()));
-
-        await().pollDelay(Duration.ZERO).atMost(20, SECONDS).until(() -> !second.stored.isEmpty());
-        assertThat(second.references()).singleElement().satisfies(restored -> {
-            assertThat(restored.id()).isEqualTo(lost.id());
-            assertThat(restored.targets()).isEqualTo(lost.targets());
-            assertThat(restored.numbersIn(QUEUE)).containsExactly(0, 2);
-        });
-    }
-
     /** DLedger has no replication status, and indexes only what a majority has. */
     @Test
     void waitsForNoSlaveOfDLedgerIfTheMessageIsFound() throws Exception {
@@ -382,7 +366,8 @@ final class FailoverTest {
                         new QueueDirectory(routes, false, () -> true),
                         Buckets.inOwnQueues(),
                         new RecentBursts(),
-                        new SingleNode("alone")),
+                        new SingleNode("alone"),
+                        new NoPeers()),
                 scheduler,
                 new PauseDetector(),
                 (queue, at, position, content, source) -> announced.add(position),

@@ -43,6 +43,7 @@ import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.NoPeers;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
@@ -159,7 +160,8 @@ final class PublisherSequenceTest {
                         new QueueDirectory(routes, false, () -> true),
                         Buckets.inOwnQueues(),
                         new RecentBursts(),
-                        new SingleNode("alone")),
+                        new SingleNode("alone"),
+                        new NoPeers()),
                 scheduler,
                 new PauseDetector(),
                 new Peer(),

@@ -30,6 +30,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.NoPeers;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
@@ -80,7 +81,8 @@ final class RepeatedMessagesTest {
                     new QueueDirectory(routes, false, () -> true),
                     Buckets.inOwnQueues(),
                     new RecentBursts(),
-                    new SingleNode("alone")),
+                    new SingleNode("alone"),
+                    new NoPeers()),
             scheduler,
             pauses,
             (queue, at, position, content, source) -> {

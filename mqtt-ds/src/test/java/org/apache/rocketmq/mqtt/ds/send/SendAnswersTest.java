@@ -30,6 +30,7 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.NoPeers;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -311,7 +312,8 @@ final class SendAnswersTest {
                         new QueueDirectory(routes, false, () -> true),
                         Buckets.inOwnQueues(),
                         new RecentBursts(),
-                        nodes),
+                        nodes,
+                        new NoPeers()),
                 scheduler,
                 new PauseDetector(),
                 (queue, at, position, content, source) -> withContent.add(content != null),

@@ -349,6 +349,7 @@ final class SendAttemptsTest {
                         new BatchSender(calls.sends(), loops, never),
                         new DuplicateCheck(calls, cluster.commitLogs()::refreshProgress, scheduler, meters, TIMEOUT),
                         cluster::possible,
+                        cluster.commitLogs()::refreshMark,
                         new SendBarrier(BrokerChoice.FIRST_LEVEL, loops::ofCaller),
                         scheduler,
                         pauses,

@@ -431,7 +431,8 @@ public final class MetaCodec {
                 revision,
                 properties,
                 Codec.implied(null),
-                Codec.implied(null));
+                Codec.implied(null),
+                Codec.implied(List.of()));
     }
 
     private static Codec<Message> withoutRevision(Codec<PublishProperties> properties) {

@@ -29,11 +29,41 @@ import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 /** What the faults may have done to a message or a connection. Excuses of several subjects rest on it. */
 record Causes(History history, Limits limits, Disturbances faults) {
     private static final long INDEX_STALL = 4 * SECOND;
+    /** The time in which a gateway must store again what a broker has lost. */
+    static final long RESTORE_TIME = 30 * SECOND;
+    /** After this time, gateways do not wait for a slave that copies nothing. */
+    private static final long LONGEST_STANDSTILL = 20 * SECOND;
 
     /** A copy that is stored again after the loss must be delivered. */
     Optional<Excuse> destroyed(Message message) {
         return Excuse.BROKER_LOST_MESSAGE.when(message.destroyed
+                && lacksSpare(message, message.lastDestroyed)
                 && (message.copies() == 0 || message.stored.size() <= Math.max(1, message.storedUntilLoss)));
+    }
+
+    /** Whether no gateway could store a message again that a broker had lost by some time. */
+    boolean lacksSpare(Message message, long lost) {
+        if (message.origin == Message.Origin.SERVICE || message.qos == 0) {
+            return true;
+        }
+        long stored = Math.min(message.firstStored(), lost);
+        // A stop waits until the messages are safe, unless their broker has failed by then.
+        boolean hasStoppedEarly = faults.during(ANY, stored, lost + RESTORE_TIME, Disturbance.Kind.GATEWAY_ENDED)
+                .filter(stop -> stop.kind() != Disturbance.Kind.STEPPED_BACK)
+                .filter(stop -> hitPublisher(message, stop.from(), stop.from(), Disturbance.Kind.GATEWAY_ENDED))
+                .anyMatch(stop -> faults.hit(stop.gateway(), stop.from(), stop.to(), BROKER_FAILED));
+        return hasStoppedEarly
+                || hitPublisher(message, stored, lost + RESTORE_TIME, GATEWAY_CRASHED)
+                || hasStoppedFollowing(stored, lost);
+    }
+
+    /** A slave was away or stood still when a gateway asked for it, and was promoted before it had caught up. */
+    private boolean hasStoppedFollowing(long from, long to) {
+        return faults.during(ANY, from, to, BROKER_FAILED)
+                .anyMatch(failure -> faults.during(
+                                ANY, from, failure.from(), Disturbance.Kind.SLAVE_AWAY, Disturbance.Kind.SLAVE_LAGS)
+                        .anyMatch(slave -> failure.from() - slave.from()
+                                > (slave.kind() == Disturbance.Kind.SLAVE_LAGS ? LONGEST_STANDSTILL : 0)));
     }
 
     /** A will with RETAIN is given up, also half stored, if its client has retained another one since (ADR 008). */

@@ -32,6 +32,8 @@ public record Disturbance(Kind kind, int gateway, int other, long from, long to)
         BROKER_LOST_POWER,
         /** A server of a broker with a slave is down or not listed. */
         SLAVE_AWAY,
+        /** A slave is connected, and copies nothing. Comes with {@link #BROKER_FAILED}. */
+        SLAVE_LAGS,
         /** A broker is added or drained, or the gateways get another {@code brokerBy}. Alone, it excuses nothing. */
         LAYOUT_CHANGED,
         /** The gateways agree on the boundary of a broker. Alone, it excuses nothing. */

@@ -18,9 +18,6 @@ import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 
 /** When a message may be missing. */
 record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
-    /** The time in which a gateway must restore a light-queue entry that a broker has lost. */
-    private static final long RESTORE_TIME = 30 * SECOND;
-
     Optional<Excuse> loss(Message message, Subscription subscription) {
         long from = message.due();
         long to = storedBy(message);
@@ -72,7 +69,8 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
     private boolean lacksRestorer(Message message) {
         long to = message.lastEntryDestroyed;
         return faults.hit(Disturbance.ANY, message.due(), to, Disturbance.Kind.BROKER_LOST_POWER)
-                && causes.hitPublisher(message, message.due(), to + RESTORE_TIME, GATEWAY_CRASHED, GATEWAY_ENDED);
+                && causes.hitPublisher(message, message.due(), to + Causes.RESTORE_TIME, GATEWAY_CRASHED, GATEWAY_ENDED)
+                && causes.lacksSpare(message, to);
     }
 
     /** Without an acknowledgement, only a delivery from a light queue shows that a message was stored completely. */
@@ -123,7 +121,10 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
 
     /** For a message in flight that the next connection did not get. */
     Optional<Excuse> notResent(Message message) {
-        return causes.destroyed(message).or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed != NEVER));
+        return Excuse.BROKER_LOST_MESSAGE
+                .when(message.destroyed && causes.lacksSpare(message, message.lastDestroyed))
+                .or(() -> Excuse.BROKER_LOST_ENTRY.when(
+                        message.entryDestroyed != NEVER && causes.lacksSpare(message, message.lastEntryDestroyed)));
     }
 
     /** A message of QoS 2 ends with the session of the member to which it was sent. */

@@ -25,6 +25,8 @@ import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 /** When messages and packets may overtake each other, and a subscription may get an older message. */
 record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
 
+    private static final long LONGEST_RESTART = 120 * SECOND;
+
     /** For a message that arrived after a later one of its publisher. */
     Optional<Excuse> disorder(Delivery overtaken, Delivery later) {
         Message message = overtaken.message;
@@ -41,9 +43,13 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
                 .mapToLong(Disturbance::from)
                 .reduce(message.sent, Math::min);
         return Excuse.BROKER_AWAY
-                .when(!mustWait && !areBacklog && faults.hit(ANY, since, to, BROKER_FAILED))
+                .when(!mustWait
+                        && !areBacklog
+                        && !awaitsRestart(message, later)
+                        && faults.hit(ANY, since, to, BROKER_FAILED))
                 // Sessions merge their queues when they read, so the broker can also fail then.
                 .or(() -> Excuse.BROKER_UNREADABLE.when(!message.topic.equals(later.message.topic)
+                        && !awaitsRestart(message, later)
                         && faults.hit(later.connection, later.at, later.at, BROKER_FAILED)
                         && (!hasOneLog
                                 || faults.hit(ANY, later.at, later.at + SECOND / 10, Disturbance.Kind.ORDER_GIVEN_UP))))
@@ -53,6 +59,31 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed < overtaken.at))
                 .or(() -> Excuse.ROUTE_COPY.when(causes.mayBeCopy(overtaken)))
                 .or(() -> Excuse.GATEWAY_SUSPENDED.when(moved && message.qos == 0 && mayBeUnchecked(message, to)));
+    }
+
+    /**
+     * Whether a session had to wait for the broker of the first message. That message was stored once, and in time for each
+     * gateway to hear of it. Only one broker has failed since then, and no message would have expired meanwhile.
+     */
+    private boolean awaitsRestart(Message first, Delivery later) {
+        List<Disturbance> failures =
+                faults.during(ANY, first.sent, later.at, BROKER_FAILED).toList();
+        return failures.size() == 1
+                && first.writes.size() == 1
+                && first.attempts.size() <= 1
+                && first.origin == Message.Origin.CLIENT
+                && !first.destroyed
+                && first.entryDestroyed == NEVER
+                && first.acknowledged
+                        < Math.min(later.message.sent, failures.getFirst().from() - SECOND / 10)
+                && later.at - failures.getFirst().from() < LONGEST_RESTART
+                && later.qos > 0
+                && !faults.hitCluster(first.sent, later.at)
+                && !faults.hit(ANY, 0, later.at, LAYOUT_CHANGED)
+                && Objects.requireNonNull(later.connection.session).deliveries.stream()
+                        .noneMatch(each -> each.message.expirySeconds > 0
+                                && each.at >= later.at
+                                && each.at <= failures.getFirst().to());
     }
 
     /** Whether both were stored once and in their order, have waited for the client, and could be read. */

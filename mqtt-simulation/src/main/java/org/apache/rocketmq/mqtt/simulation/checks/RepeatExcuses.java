@@ -35,7 +35,7 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                 .count();
         return Excuse.GATEWAY_SUSPENDED
                 .when(causes.hitPublisher(message, message.due(), storedBy(message), GATEWAY_PAUSED))
-                .or(() -> Excuse.BROKER_LOST_MESSAGE.when(message.hasReturned))
+                .or(() -> Excuse.BROKER_LOST_MESSAGE.when(message.hasReturned || message.destroyed))
                 .or(() -> Excuse.LATE_SEND.when(held > 0 && message.copies() - held <= 1));
     }
 
@@ -126,9 +126,16 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                         .anyMatch(first -> first.at < second.at
                                 && first.connection.session == second.connection.session
                                 && faults.hit(ANY, first.at, first.at, Disturbance.Kind.SLAVE_AWAY));
+        // Sessions skip a restored message. A replay does not, and a send that got no answer is not restored, but
+        // repeated.
+        boolean isNotRestored = mayPrecedeSlave
+                && (causes.lacksSpare(message, second.at)
+                        || Objects.requireNonNull(second.connection.session).hasReplay()
+                        || message.acknowledged
+                                > Math.min(message.entryDestroyed, message.destroyed ? message.lastDestroyed : NEVER));
         return Excuse.BROKER_LOST_ENTRY
-                .when(mayPrecedeSlave && message.entryDestroyed < second.at)
-                .or(() -> Excuse.BROKER_LOST_MESSAGE.when(mayPrecedeSlave && message.destroyed))
+                .when(isNotRestored && message.entryDestroyed < second.at)
+                .or(() -> Excuse.BROKER_LOST_MESSAGE.when(isNotRestored && message.destroyed))
                 .or(() -> Excuse.PUBLISHED_TWICE.when(atLeastOnce && message.attempts.size() > 1))
                 .or(() -> Excuse.SEND_REPEATED.when(
                         atLeastOnce && causes.hitPublisher(message, message.due(), storedBy(message), BROKER_FAILED)))

@@ -22,6 +22,9 @@ public record StorageFault(Duration at, Target master, BrokerFault how, Duration
         if (how == BrokerFault.POWER_LOSS) {
             log.add(Kind.BROKER_LOST_POWER, Disturbance.ANY, Disturbance.ANY, lasts);
         }
+        if (how == BrokerFault.REPLICATION_LAG) {
+            log.add(Kind.SLAVE_LAGS, Disturbance.ANY, Disturbance.ANY, lasts);
+        }
         log.add(kind, Disturbance.ANY, Disturbance.ANY, lasts, cluster.rocketMq()::isHealthy);
     }
 

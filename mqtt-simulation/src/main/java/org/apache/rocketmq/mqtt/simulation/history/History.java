@@ -181,6 +181,7 @@ public final class History {
         findParcel(body).ifPresent(parcel -> parcel.destroyed = true);
         find(body).ifPresent(message -> {
             message.destroyed = true;
+            message.lastDestroyed = now();
             message.storedUntilLoss = message.stored.size();
         });
     }

@@ -89,6 +89,8 @@ public final class Message {
     public boolean hasReturned;
     /** Whether a broker lost it after it had confirmed or shown it. */
     public boolean destroyed;
+
+    public long lastDestroyed;
     /** When a broker lost an entry that added it to light queues. */
     public long entryDestroyed = NEVER;
 

@@ -114,7 +114,10 @@ final class BrokerProcess {
         }
         if (seconds % 5 == 0) {
             pulls.checkHeld();
-            server.log.flush(); // RocketMQ leaves less than four pages for up to ten seconds
+        }
+        // RocketMQ leaves less than four pages for up to ten seconds.
+        if (seconds % 5 == 0 || server.log.unflushedBytes() >= 4 * 4_096) {
+            server.log.flush();
         }
         if (seconds % 30 == 10) {
             register();

@@ -90,6 +90,10 @@ final class CommitLog {
         flushed = count();
     }
 
+    long unflushedBytes() {
+        return end() - endOf(flushed);
+    }
+
     void loseUnflushed() {
         truncate(flushed);
     }

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.body.EpochEntryCache;
 import org.apache.rocketmq.remoting.protocol.body.GetBrokerLiteInfoResponseBody;
@@ -51,6 +52,7 @@ final class Status {
         all.put("commitLogMinOffset", Long.toString(broker.server.log.start()));
         all.put("commitLogMaxOffset", Long.toString(broker.server.log.end()));
         all.put("putMessageSizeTotal", Long.toString(storedBytes));
+        all.put("remainHowManyDataToFlush", MixAll.humanReadableByteCount(broker.server.log.unflushedBytes(), false));
         all.put("dispatchBehindBytes", Long.toString(broker.index.behindBytes()));
         all.put("sendThreadPoolQueueSize", Integer.toString(broker.sends.size()));
         all.put("sendThreadPoolQueueHeadWaitTimeMills", Long.toString(broker.sends.oldestMillis()));

@@ -53,7 +53,7 @@ final class OneTimeNamesTest {
             "RecentArrivals.young",
             "RecentBursts.bursts",
             "RecentChanges.changes",
-            "Latest.entries", // of StoredReferences
+            "BrokerSpares.placed", // for ten seconds, and within its limit
             "Shared.serials", // of PublishHistory, with the limit of its brokers
             "TopicActivity.topics",
             "TopicDirectory.missing",

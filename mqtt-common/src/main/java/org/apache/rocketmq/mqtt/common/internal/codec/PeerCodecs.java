@@ -74,7 +74,8 @@ public final class PeerCodecs {
                 Codec.implied(0L),
                 Codec.of(PeerCodecs::writeProperties, PeerCodecs::readProperties),
                 Codec.implied(null),
-                user);
+                user,
+                Codec.implied(List.of()));
     }
 
     private static Codec<PublishProperties> properties(boolean hasFormat0) {

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.common.internal.state;
 
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -50,6 +51,7 @@ public record SessionField(QueueName name) {
             Set.of(UNFINISHED_SENDS, UNWANTED_COPIES, NEVER_CONNECTED, RESERVED_ID, UNANSWERED_RELEASE, RETIRED_IDS);
 
     private static final String RETAINED = "$retained-";
+    private static final String LOST = "$lost-";
 
     /** Precedes each key, because the position in an old stored session can also have the names of brokers. */
     private static final String KEY = "#";
@@ -60,12 +62,25 @@ public record SessionField(QueueName name) {
 
     /** The {@link RetainedPosition} of the subscription to a queue. */
     public static SessionField retainedOf(QueueName queue) {
-        return named(RETAINED + HexFormat.of().formatHex(Sha256.of(queue.value()), 0, 16));
+        return named(RETAINED + digestOf(queue));
+    }
+
+    /** How far the session had read a queue in the part of a log that a broker has lost. */
+    public static SessionField lostOf(QueueName queue) {
+        return named(LOST + digestOf(queue));
+    }
+
+    public static boolean isLost(QueueName name) {
+        return name.value().startsWith(LOST);
+    }
+
+    private static String digestOf(QueueName queue) {
+        return HexFormat.of().formatHex(Sha256.of(queue.value()), 0, 16);
     }
 
     /** False for the position of a real queue. */
     public static boolean isField(QueueName name) {
-        return isRetained(name) || FIXED.contains(new SessionField(name));
+        return isRetained(name) || isLost(name) || FIXED.contains(new SessionField(name));
     }
 
     public static boolean isRetained(QueueName name) {
@@ -92,6 +107,16 @@ public record SessionField(QueueName name) {
 
     public SessionChange put(String key, long value) {
         return new SessionChange.Moved(name, KEY + key, value);
+    }
+
+    /** The numbers that {@link #putAbove} has added to the value of a key. */
+    public List<Long> aboveIn(SessionState state, String key) {
+        return state.sentAhead().getOrDefault(name, Map.of()).getOrDefault(KEY + key, List.of());
+    }
+
+    /** Replaces the further numbers of a key. They ascend, and none is below its value. */
+    public SessionChange putAbove(String key, List<Long> values) {
+        return new SessionChange.SentAhead(name, KEY + key, values);
     }
 
     /** Adds the field without a value. */

@@ -34,6 +34,11 @@ public final class Expiry {
         return expiresAt == 0 ? 0 : Math.max(expiresAt, Math.min(availableAtMillis, expiresAt) + GRACE_MILLIS);
     }
 
+    public static boolean isBefore(Message message, long millis) {
+        long expiresAt = message.properties().expiresAtMillis();
+        return expiresAt != 0 && expiresAt < millis;
+    }
+
     /** Most messages never expire and need no clock. */
     public static boolean hasPassed(long expiresAtMillis, InstantSource clock) {
         return expiresAtMillis != 0 && expiresAtMillis <= clock.millis();

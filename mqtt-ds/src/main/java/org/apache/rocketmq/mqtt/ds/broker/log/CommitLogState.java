@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker.log;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -63,6 +64,15 @@ public record CommitLogState(
     /** The first position of the present generation. */
     public long firstPosition() {
         return combine(generation, starts.get(0));
+    }
+
+    /** The first position of the earliest generation that begins behind a position. */
+    public long firstPositionAfter(long position) {
+        return IntStream.range(0, starts.size())
+                .mapToLong(earlier -> combine(generation - earlier, starts.get(earlier)))
+                .filter(first -> first > position)
+                .min()
+                .orElse(firstPosition());
     }
 
     /** Whether a position is from a generation that this state lacks. The next two methods cannot take it apart. */

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.FormerPlace;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
+
+/**
+ * What a gateway keeps of an acknowledged message, to store it again if its broker loses it.
+ *
+ * @param queues the light queues that got it; none if another spare has its entry
+ * @param key the unique key of the message in its parent topic
+ * @param own further properties, which only a copy for one client has
+ * @param position in the log; {@link ArrivalListener#UNKNOWN} if the broker's log was in doubt
+ * @param place the log position in its light queues. It is behind {@code position} for a message of a burst
+ */
+record Spare(
+        Message message,
+        SenderKey sender,
+        List<QueueName> queues,
+        String key,
+        Map<String, String> own,
+        long position,
+        long place) {
+    /** Approximate bytes of this record, and of what only it refers to. */
+    private static final int OWN_BYTES = 200;
+
+    long weight() {
+        return OWN_BYTES + message.weight();
+    }
+
+    /** The message with the place that a broker has lost. Each log generation begins behind all earlier positions. */
+    Message lostAt(Broker broker) {
+        if (queues.isEmpty() || position == ArrivalListener.UNKNOWN) {
+            return message;
+        }
+        long next = broker.startOfGenerationAfter(place);
+        return message.withFormerPlaces(
+                Stream.concat(message.formerPlaces().stream(), Stream.of(new FormerPlace(broker.name(), place, next)))
+                        .toList());
+    }
+
+    /** Gives lost messages their order. One without a place was stored when the failure had begun. */
+    long firstPlace() {
+        long own = place == ArrivalListener.UNKNOWN ? Long.MAX_VALUE : place;
+        return message.formerPlaces().isEmpty()
+                ? own
+                : message.formerPlaces().getFirst().position();
+    }
+
+    /** Whether the broker has kept the message, and lost only its entry. */
+    boolean isKeptAt(Broker broker) {
+        return position != ArrivalListener.UNKNOWN && !broker.isOfEarlierGeneration(position);
+    }
+
+    /** For a spare without a position, which lies before this one. */
+    Spare before(long end) {
+        return new Spare(message, sender, queues, key, own, position, end - 1);
+    }
+}
