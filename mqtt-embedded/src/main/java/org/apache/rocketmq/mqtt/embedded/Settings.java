@@ -29,6 +29,8 @@ final class Settings {
 
     private static final Map<String, String> DEFAULTS = Map.ofEntries(
             Map.entry("enablePropertyFilter", "true"),
+            // It shares its host with the gateway, so a loss of power would also take the gateway's copies.
+            Map.entry("flushDiskType", "SYNC_FLUSH"),
             // light queues
             Map.entry("enableLmq", "true"),
             Map.entry("enableMultiDispatch", "true"),

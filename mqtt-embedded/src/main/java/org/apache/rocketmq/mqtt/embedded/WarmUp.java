@@ -56,7 +56,8 @@ final class WarmUp implements AutoCloseable {
         Path folder = options.dataFolder();
         boolean isComplete = false;
         UtilAll.deleteFile(folder.toFile()); // after a crash
-        try (WarmUpBroker broker = new WarmUpBroker(new Settings(options))) {
+        try (WarmUpBroker broker =
+                new WarmUpBroker(new Settings(options.withProperty("flushDiskType", "ASYNC_FLUSH")))) {
             InetSocketAddress address =
                     broker.open(new TopicConfig(WarmUpClient.TOPIC, WarmUpClient.QUEUES, WarmUpClient.QUEUES));
             isComplete = WarmUpClient.exchange(address, ROUNDS, () -> isClosed || System.nanoTime() - deadline > 0);

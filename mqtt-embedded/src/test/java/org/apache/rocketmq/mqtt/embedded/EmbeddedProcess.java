@@ -58,6 +58,7 @@ public final class EmbeddedProcess implements AutoCloseable {
         arguments.addAll(List.of("--set", Settings.IN_ROCKSDB + "=" + SharedRocketMq.inRocksDb()));
         // The timer wheel costs a quarter of the start, and then a tenth of a core.
         arguments.addAll(List.of("--set", "timerWheelEnable=false"));
+        arguments.addAll(List.of("--set", "flushDiskType=ASYNC_FLUSH")); // as the brokers of users have it
         properties.forEach(property -> arguments.addAll(List.of("--set", property)));
     }
 

@@ -15,12 +15,13 @@ final class SettingsTest {
     void putsPropertiesWhereRocketMqHasThem() {
         Settings settings = new Settings(OPTIONS.withProperty("enableLmqQuota", "true")
                 .withProperty("maxLmqConsumeQueueNum", "7")
-                .withProperty("flushDiskType", "SYNC_FLUSH")
+                .withProperty("flushDiskType", "ASYNC_FLUSH")
                 .withProperty("waitTimeMillsInSendQueue", "1"));
 
         assertThat(settings.store.isEnableLmqQuota()).isTrue();
         assertThat(settings.store.getMaxLmqConsumeQueueNum()).isEqualTo(7);
-        assertThat(settings.store.getFlushDiskType()).hasToString("SYNC_FLUSH");
+        assertThat(settings.store.getFlushDiskType()).hasToString("ASYNC_FLUSH");
+        assertThat(new Settings(OPTIONS).store.getFlushDiskType()).hasToString("SYNC_FLUSH");
         assertThat(settings.broker.getWaitTimeMillsInSendQueue()).isEqualTo(1);
     }
 

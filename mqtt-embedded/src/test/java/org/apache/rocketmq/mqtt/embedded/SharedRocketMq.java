@@ -42,6 +42,8 @@ public final class SharedRocketMq {
                     .addShutdownHook(new Thread(() -> UtilAll.deleteFile(folder.toFile()), "shared-rocketmq-end"));
             return EmbeddedRocketMq.start(EmbeddedOptions.in(folder)
                     .withProperty(Settings.IN_ROCKSDB, inRocksDb())
+                    .withProperty("flushDiskType", "ASYNC_FLUSH") // as the brokers of users have it
+
                     // Each flush compares 38 MB, and this broker never starts again.
                     .withProperty("timerFlushIntervalMs", "3600000"));
         }
