@@ -180,7 +180,7 @@ final class RetainedMessagesTest {
     }
 
     @Test
-    void countsAQos0MessageThatCannotBeRetained() {
+    void deliversAQos0MessageThatCannotBeRetainedNow() {
         client.subscribe("a", 0);
         fakes.puts.shut();
         publisher.send(frame(0x31, text("a"), utf8("m")));
@@ -189,7 +189,7 @@ final class RetainedMessagesTest {
         gateway.run();
         assertThat(publisher.isOpen()).isTrue();
         assertThat(client.received()).containsExactly("PUBLISH q0 a m");
-        assertThat(fakes.meters.discarded("retain_failed")).isEqualTo(1);
+        assertThat(fakes.meters.discarded("retain_failed")).isZero();
     }
 
     @Test

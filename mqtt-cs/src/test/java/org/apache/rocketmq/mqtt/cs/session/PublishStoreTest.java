@@ -239,13 +239,14 @@ final class PublishStoreTest {
     }
 
     @Test
-    void storesAndCountsAQos0MessageThatCannotBeRetained() {
+    void storesAndCountsAQos0MessageThatIsTooLargeToBeRetainedLater() {
+        String large = "m".repeat(16 << 20);
         fakes.puts.shut();
-        CompletionStage<Void> published = append(publishes, message("c", "a", "m", 0, true));
+        CompletionStage<Void> published = append(publishes, message("c", "a", large, 0, true));
         fakes.puts.fail(0);
         fakes.puts.open();
         assertThat(isDone(published)).isTrue();
-        assertThat(stored()).containsExactly("m");
+        assertThat(stored()).hasSize(1);
         assertThat(fakes.meters.discarded("retain_failed")).isEqualTo(1);
     }
 

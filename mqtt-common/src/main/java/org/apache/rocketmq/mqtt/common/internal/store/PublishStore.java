@@ -66,6 +66,7 @@ public final class PublishStore {
     private final ReplyProofs replies;
     private final Counter replyUnwanted;
     private final Counter retainFailed;
+    private final LateRetained late;
     private final Counter willSuperseded;
     private final Counter falseFigures;
     private final boolean hasStatistics;
@@ -148,6 +149,7 @@ public final class PublishStore {
         this.replies = devices.replies();
         this.replyUnwanted = discarded.apply("reply_unwanted");
         this.retainFailed = discarded.apply("retain_failed");
+        this.late = new LateRetained(order.store(), retainFailed, host);
         this.hasStatistics = hasStatistics;
         this.falseFigures = discarded.apply("false_figures");
         this.willSuperseded = discarded.apply("will_superseded");
@@ -169,7 +171,7 @@ public final class PublishStore {
 
     /**
      * Stores a message. One that cannot be retained is not stored, so that its publisher sends it again. Only a client's
-     * message of QoS 0 is stored nevertheless, and counted.
+     * message of QoS 0 is stored nevertheless, and left to {@link LateRetained} or counted.
      *
      * <p>A will must not replace a later message of its client: then it is dropped, and counted. If it is not due to this
      * node, its first attempt fails, and a later one stores it without retaining it.
@@ -335,7 +337,7 @@ public final class PublishStore {
         RetainedOrder.Write write = order.newWrite(message.topic(), PublisherSteps.keyOf(message));
         CompletionStage<Void> admission = topics.admit(message);
         Supplier<CompletionStage<Message>> put = () -> putRetained(write, message, origin, hasJustLeft, nowMillis)
-                .exceptionallyCompose(fault -> notRetained(message, origin, isFirstAttempt, fault));
+                .exceptionallyCompose(fault -> notRetained(message, origin, isFirstAttempt, nowMillis, fault));
         return new Retaining(
                 admission == null && !retaining.isWaiting(message)
                         ? put.get()
@@ -369,7 +371,7 @@ public final class PublishStore {
     }
 
     private CompletionStage<Message> notRetained(
-            Message message, Origin origin, boolean isFirstAttempt, Throwable fault) {
+            Message message, Origin origin, boolean isFirstAttempt, long atMillis, Throwable fault) {
         Message unretained = unretained(message, origin, fault);
         if (unretained == null) {
             return CompletableFuture.failedStage(fault);
@@ -381,8 +383,12 @@ public final class PublishStore {
             return CompletableFuture.failedStage(new GatewayException(
                     Category.RETRY, "topic=" + message.topic() + " the will may not be due", fault));
         }
-        retainFailed.increment();
-        LOG.debug("client={} topic={} not retained", message.publisher(), message.topic(), fault);
+        if (GatewayException.of(fault).category() == Category.RETRY) { // only a message of QoS 0 gets here with that
+            late.add(ReceiptRequest.removeFrom(message), atMillis);
+        } else {
+            retainFailed.increment();
+            LOG.debug("client={} topic={} not retained", message.publisher(), message.topic(), fault);
+        }
         return CompletableFuture.completedStage(unretained);
     }
 
