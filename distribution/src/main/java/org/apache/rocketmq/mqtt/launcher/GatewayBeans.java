@@ -577,6 +577,7 @@ class GatewayBeans {
             Traces traces,
             Traffic traffic,
             DeviceFeatures deviceFeatures,
+            Optional<EventPublisher> publisher,
             ThreadScheduler scheduler,
             Host host) {
         Map<String, Caller> callers = new HashMap<>();
@@ -606,7 +607,9 @@ class GatewayBeans {
                                 messageStore,
                                 retainedOrder,
                                 storage.archive(),
-                                storage.redelivery(),
+                                publisher
+                                        .map(own -> own.withWebhook(storage.redelivery()))
+                                        .orElse(storage.redelivery()),
                                 routeTable,
                                 new TenantAuthorizer(authorizer),
                                 settings.store().defaultParentTopic(),

@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
+import org.apache.rocketmq.mqtt.common.port.Redelivery;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,6 +83,17 @@ final class DeadLettersTest {
 
         assertThat(done.get("messages").getAsInt()).isEqualTo(delivered);
         assertThat(done.get("expired").getAsInt()).isEqualTo(1 - delivered);
+    }
+
+    @Test
+    void theWebhookNeedsNoSession() throws Exception {
+        FakeQueues queues = gateway.storedQueues;
+        Message event = new Message(new TopicName("a"), Payload.ofUtf8("{}"), Qos.AT_LEAST_ONCE, false, null);
+        queues.store(queues.deadLetterQueueOf(Redelivery.WEBHOOK), event, 1_500);
+
+        gateway.send("POST", "/clients/%24share%2F%2Fwebhook/deadletters/redeliver", "");
+
+        assertThat(gateway.redelivered).containsExactly("$share//webhook a");
     }
 
     @Test

@@ -592,7 +592,7 @@ public final class DataServer implements AutoCloseable {
     }
 
     public EventPublisher.Stores eventStores() {
-        return new EventPublisher.Stores(cluster, topics, bookmarks, store::dispatch);
+        return new EventPublisher.Stores(cluster, topics, bookmarks, store::dispatch, retries);
     }
 
     /** For operators. */

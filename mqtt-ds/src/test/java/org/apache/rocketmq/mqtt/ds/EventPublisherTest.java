@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +34,10 @@ import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.Redelivery;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
+import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
@@ -375,6 +378,34 @@ final class EventPublisherTest {
                         .untilAsserted(() -> assertThat(idsSince(0, receiver)).containsExactly("7-1"));
                 assertThat(receiver.received().get(0).body()).doesNotContain(namespace);
             }
+        }
+    }
+
+    @Test
+    void sendsARefusedEventAgainFromItsDeadLetter() throws Exception {
+        SingleNode duties = new SingleNode(ONE.name);
+        duties.ready();
+        StoredQueues stored = ONE.server.inspector();
+        try (Receiver receiver = new Receiver();
+                EventPublisher publisher = sender(ONE, receiver, duties)) {
+            receiver.answerWith(422);
+            publisher.add(Events.connected(client, 1));
+            List<StoredQueues.Entry> letters = await().atMost(30, SECONDS)
+                    .ignoreExceptions()
+                    .until(
+                            () -> stored.latest(stored.deadLetterQueueOf(Redelivery.WEBHOOK), 10)
+                                    .toCompletableFuture()
+                                    .get(),
+                            found -> !found.isEmpty());
+            assertThat(letters.getFirst().reason()).contains("422");
+
+            assertThat(publisher
+                            .withWebhook(ONE.server.redelivery())
+                            .deliverAgain(Redelivery.WEBHOOK, letters.getFirst().message()))
+                    .succeedsWithin(Duration.ofSeconds(30));
+
+            await().atMost(30, SECONDS)
+                    .untilAsserted(() -> assertThat(idsSince(0, receiver)).containsExactly("7-1", "7-1"));
         }
     }
 

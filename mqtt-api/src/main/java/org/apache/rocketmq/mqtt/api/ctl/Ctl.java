@@ -19,6 +19,7 @@ import java.util.Map;
 import org.apache.rocketmq.mqtt.api.ctl.ApiClient.Answer;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.common.internal.state.Bridge;
+import org.apache.rocketmq.mqtt.common.port.Redelivery;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one command. Data goes to the standard output, everything else to the standard error. */
@@ -94,7 +95,9 @@ public record Ctl(ApiClient api, Login login, PrintStream out, PrintStream messa
         if (command.equals(Commands.GENERATE_USERS)) {
             return new FleetUsers(arguments, out, messages).run(api) ? 0 : FAILED;
         }
-        String path = command.path();
+        String path = command.words().startsWith("webhook ")
+                ? command.path().replace("{id}", ApiClient.encode(Redelivery.WEBHOOK.value()))
+                : command.path();
         boolean isQueue = command.parameters().contains(Command.QUEUE);
         if (isQueue || command.parameters().contains(Command.FORWARD)) {
             Answer found = api.send(

@@ -93,7 +93,18 @@ final class DeviceCommands {
             Command.post("forwards redeliver-all " + Command.FORWARD, "/clients/{id}/deadletters/redeliver")
                     .options("reason")
                     .help("sends the latest 1,000 dead letters of a forward again")
-                    .confirmed("Send all dead letters of FORWARD again?"));
+                    .confirmed("Send all dead letters of FORWARD again?"),
+            Command.get("webhook deadletters", "/clients/{id}/deadletters")
+                    .options("limit")
+                    .columns("givenUpAt", "reason", "id", "message.payload")
+                    .help("events that the receiver refused"),
+            Command.post("webhook redeliver MESSAGE", "/clients/{id}/deadletters/{message}/redeliver")
+                    .options("reason")
+                    .help("sends a dead letter to the receiver again"),
+            Command.post("webhook redeliver-all", "/clients/{id}/deadletters/redeliver")
+                    .options("reason")
+                    .help("sends the latest 1,000 dead letters of the webhook again")
+                    .confirmed("Send all dead letters of the webhook again?"));
 
     private DeviceCommands() {}
 }

@@ -51,6 +51,7 @@ final class Help {
                     new Group("receipts", "whether devices have confirmed a message"),
                     new Group("replays", "clients that read messages of the past"),
                     new Group("forwards", "HTTP receivers, and bridges to other MQTT servers"),
+                    new Group("webhook", "events that the receiver of webhookUrl refused"),
                     new Group("queues", "the queues of AMQP clients")),
             new Section(
                     "Access of devices",

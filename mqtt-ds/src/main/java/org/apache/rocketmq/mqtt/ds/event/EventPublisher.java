@@ -16,10 +16,13 @@ import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.port.Redelivery;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
+import org.apache.rocketmq.mqtt.common.port.RetryStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.StoredClientEvents;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.backend.LightQueueDispatcher.QueueStore;
 import org.apache.rocketmq.mqtt.ds.backend.ReadAheadHandler;
@@ -49,6 +52,7 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
     private @Nullable FiguresPublisher figuresPublisher;
     private @Nullable MissingEnds missingEnds;
     private @Nullable Webhook webhook;
+    private @Nullable WebhookDeadLetters deadLetters;
     private @Nullable TopicFollower webhookSender;
 
     /**
@@ -60,7 +64,8 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
     public record Settings(String topic, boolean figures, Optional<WebhookSettings> webhook) {}
 
     /** @param queues stores messages that only subscribers receive */
-    public record Stores(Cluster cluster, TopicDirectory topics, Bookmarks bookmarks, QueueStore queues) {}
+    public record Stores(
+            Cluster cluster, TopicDirectory topics, Bookmarks bookmarks, QueueStore queues, RetryStore retries) {}
 
     public EventPublisher(
             Settings settings,
@@ -82,20 +87,23 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
         String self = gateways.nodes().self();
 
         history = new EventHistory(settings.topic(), stores.cluster());
-        if (!settings.topic().isEmpty()) {
-            EventTopic topic = new EventTopic(
-                    settings.topic(), self, stores.topics(), stores.cluster().calls(), scheduler, meters);
-            RecordedEvents recorded = new RecordedEvents(topic, connections, gateways.nodes(), scheduler::after);
-            buffers.add(new EventBuffer(recorded, scheduler, meters));
-            MissingEnds ends = new MissingEnds(connections, topic, mqttTopics, scheduler);
-            missingEnds = ends;
-            withFormat7(gateways.nodes(), scheduler, () -> {
-                CompletionStage<Void> _ = recorded.addEarlier();
-                ends.start();
-            });
+        if (settings.topic().isEmpty()) {
+            return;
         }
+        EventTopic topic = new EventTopic(
+                settings.topic(), self, stores.topics(), stores.cluster().calls(), scheduler, meters);
+        RecordedEvents recorded = new RecordedEvents(topic, connections, gateways.nodes(), scheduler::after);
+        buffers.add(new EventBuffer(recorded, scheduler, meters));
+        MissingEnds ends = new MissingEnds(connections, topic, mqttTopics, scheduler);
+        missingEnds = ends;
+        withFormat7(gateways.nodes(), scheduler, () -> {
+            CompletionStage<Void> _ = recorded.addEarlier();
+            ends.start();
+        });
         settings.webhook().ifPresent(target -> {
-            Webhook started = new Webhook(target, scheduler, meters, host);
+            WebhookDeadLetters letters = new WebhookDeadLetters(stores.retries(), topic);
+            deadLetters = letters;
+            Webhook started = new Webhook(target, letters, scheduler, meters, host);
             webhook = started;
             TopicFollower sender = new TopicFollower(
                     settings.topic(),
@@ -166,6 +174,18 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
     /** The retained messages for new subscribers: those of a store, and the figures of the cluster if they are published. */
     public RetainedStore withFigures(RetainedStore store) {
         return figuresPublisher == null ? store : new RetainedFigures(store, figuresPublisher::latest);
+    }
+
+    /** Delivers dead letters again: those of clients, and those of the webhook. */
+    public Redelivery withWebhook(Redelivery toClients) {
+        return (client, letter) -> {
+            if (!client.equals(Redelivery.WEBHOOK)) {
+                return toClients.deliverAgain(client, letter);
+            }
+            return deadLetters == null
+                    ? Stages.failed(Category.REFUSED, "webhookUrl: empty (expected: the receiver of the events)")
+                    : deadLetters.deliverAgain(letter);
+        };
     }
 
     /** Why the last request to the webhook failed; null if it did not, or if there is none. */

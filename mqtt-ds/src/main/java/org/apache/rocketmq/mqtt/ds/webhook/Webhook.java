@@ -12,7 +12,11 @@ import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.forward.Answer;
 import org.apache.rocketmq.mqtt.common.internal.forward.OrderedRequests;
+import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Retry;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -32,12 +36,16 @@ public final class Webhook implements ReadAheadHandler.Target, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
 
     private static final int MOST_REQUESTS = 64;
+    private static final Backoff PAUSES = new Backoff(200, 1_000);
     /** How often to check whether another gateway sends the events. */
     private static final long CHECK_MILLIS = 1_000;
 
     private final Host host;
     private final WebhookSettings settings;
     private final WebhookClient client;
+    private final DeadLetters deadLetters;
+    private final Retry retry;
+    private final Meters.Counter lost;
     private final Executor owner;
     private final Scheduler.RepeatingTask checks;
     private final Set<Waiting> waiting = ConcurrentHashMap.newKeySet();
@@ -45,10 +53,21 @@ public final class Webhook implements ReadAheadHandler.Target, AutoCloseable {
     private boolean isLeaving;
     private volatile @Nullable String problem;
 
-    private record Waiting(CloudEvent event, BooleanSupplier isWanted, CompletableFuture<Void> done) {}
+    private record Waiting(
+            CloudEvent event, Tenant tenant, Payload stored, BooleanSupplier isWanted, CompletableFuture<Void> done) {}
 
-    public Webhook(WebhookSettings settings, Scheduler scheduler, Meters meters, Host host) {
+    /** Keeps the events that are given up. */
+    @FunctionalInterface
+    public interface DeadLetters {
+        /** @param event the body of its message in the events topic */
+        CompletionStage<Void> bury(Tenant tenant, Payload event, String reason);
+    }
+
+    public Webhook(WebhookSettings settings, DeadLetters deadLetters, Scheduler scheduler, Meters meters, Host host) {
         this.host = host;
+        this.deadLetters = deadLetters;
+        this.retry = new Retry(PAUSES, scheduler::after);
+        this.lost = meters.discard("client_event_refused");
         this.settings = settings;
         this.client = new WebhookClient(
                 settings,
@@ -72,7 +91,7 @@ public final class Webhook implements ReadAheadHandler.Target, AutoCloseable {
                 host);
     }
 
-    /** Why events wait or are skipped; null if the receiver accepts them. */
+    /** Why events wait or become dead letters; null if the receiver accepts them. */
     public @Nullable String problem() {
         return problem;
     }
@@ -88,8 +107,11 @@ public final class Webhook implements ReadAheadHandler.Target, AutoCloseable {
 
     @Override
     public CompletionStage<Void> handle(Object queue, MessageExt message, BooleanSupplier isWanted) {
+        Tenant tenant = Namespaces.tenantOf(message);
         Waiting added = new Waiting(
-                CloudEvent.of(message.getBody(), message.getStoreTimestamp(), Namespaces.tenantOf(message)),
+                CloudEvent.of(message.getBody(), message.getStoreTimestamp(), tenant),
+                tenant,
+                Payload.of(message.getBody()),
                 isWanted,
                 new CompletableFuture<>());
         owner.execute(() -> {
@@ -117,9 +139,27 @@ public final class Webhook implements ReadAheadHandler.Target, AutoCloseable {
             sent.done.complete(null);
         }
 
+        /** The stored position passes the event only when its dead letter is stored. */
         @Override
         public void givenUp(Waiting sent, String reason) {
-            LOG.warn("{} event={} is not sent again: {}", settings, sent.event.id(), reason);
+            LOG.warn("{} event={} becomes a dead letter: {}", settings, sent.event.id(), reason);
+            CompletionStage<Void> _ = retry.asLongAs(() -> waiting.contains(sent))
+                    .run(failures -> deadLetters.bury(sent.tenant, sent.stored, reason))
+                    .whenCompleteAsync((buried, fault) -> afterBurial(sent, fault), owner);
+        }
+
+        private void afterBurial(Waiting sent, @Nullable Throwable fault) {
+            if (!waiting.contains(sent)) {
+                return; // another gateway sends it again
+            }
+            if (fault != null) {
+                lost.increment();
+                LOG.error(
+                        "{} event={} is skipped, because RocketMQ refuses its dead letter",
+                        settings,
+                        sent.event.id(),
+                        fault);
+            }
             accepted(sent);
         }
 

@@ -11,12 +11,18 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +39,7 @@ final class WebhookTest {
     private final ThreadScheduler scheduler = Host.system().newScheduler("test");
     private final CountingMeters meters = new CountingMeters();
     private final AtomicBoolean isWanted = new AtomicBoolean(true);
+    private final BlockingQueue<Burial> burials = new LinkedBlockingQueue<>();
     private Receiver receiver;
     private Webhook webhook;
 
@@ -45,6 +52,7 @@ final class WebhookTest {
     private Webhook webhook(boolean requiresPermission) {
         return new Webhook(
                 new WebhookSettings(receiver.url(), "a secret of the test", requiresPermission, ""),
+                this::bury,
                 scheduler,
                 meters,
                 Host.system());
@@ -66,6 +74,18 @@ final class WebhookTest {
         message.setBody(event.getBytes(StandardCharsets.UTF_8));
         message.setStoreTimestamp(storedAtMillis);
         return webhook.handle("queue", message, isWanted::get).toCompletableFuture();
+    }
+
+    private record Burial(Payload event, String reason, CompletableFuture<Void> stored) {}
+
+    private CompletableFuture<Void> bury(Tenant tenant, Payload event, String reason) {
+        Burial burial = new Burial(event, reason, new CompletableFuture<>());
+        burials.add(burial);
+        return burial.stored;
+    }
+
+    private Burial nextBurial() {
+        return await().atMost(Duration.ofSeconds(30)).until(burials::poll, Objects::nonNull);
     }
 
     private long requests(String result) {
@@ -138,7 +158,7 @@ final class WebhookTest {
         assertThat(receiver.received().get(0).headers()).doesNotContainKey("Authorization");
         webhook.close();
         WebhookSettings settings = new WebhookSettings(receiver.url(), "", false, "t0ken");
-        webhook = new Webhook(settings, scheduler, meters, Host.system());
+        webhook = new Webhook(settings, this::bury, scheduler, meters, Host.system());
 
         assertThat(send(EVENT)).succeedsWithin(Duration.ofSeconds(30));
 
@@ -221,9 +241,18 @@ final class WebhookTest {
     }
 
     @Test
-    void skipsAnEventThatTheReceiverCallsInvalid() {
+    void anInvalidEventIsDoneWhenItsDeadLetterIsStored() {
         receiver.answerWith(422);
-        assertThat(send(EVENT)).succeedsWithin(Duration.ofSeconds(30));
+        CompletableFuture<Void> sent = send(EVENT);
+
+        nextBurial().stored.completeExceptionally(new GatewayException(Category.RETRY, "no broker"));
+        Burial second = nextBurial();
+        assertThat(sent).isNotDone();
+        second.stored.complete(null);
+
+        assertThat(sent).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(second.event.bytes()).asString(StandardCharsets.UTF_8).isEqualTo(EVENT);
+        assertThat(second.reason).contains("422");
         assertThat(requests("refused")).isEqualTo(1);
     }
 

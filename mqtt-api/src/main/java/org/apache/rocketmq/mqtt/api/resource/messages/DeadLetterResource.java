@@ -62,6 +62,13 @@ public record DeadLetterResource(ClientResource clients, StoredQueues stored, Re
         return stored.latest(stored.deadLetterQueueOf(client), most);
     }
 
+    /** Fails unless the client has a session that would get them. The webhook needs none. */
+    private CompletionStage<List<Entry>> deliverable(ClientId client) {
+        return client.equals(Redelivery.WEBHOOK)
+                ? latest(client, MOST)
+                : clients.find(client).thenCompose(found -> latest(client, MOST));
+    }
+
     private CompletionStage<DeadLetterPage> list(Request request) {
         boolean showsPayload = request.caller().role().includes(Role.OPERATOR);
         return latest(ClientResource.clientOrQueue(request), request.limit())
@@ -77,15 +84,13 @@ public record DeadLetterResource(ClientResource clients, StoredQueues stored, Re
 
     private CompletionStage<Redelivered> redeliverAll(Request request) {
         ClientId client = ClientResource.clientOrQueue(request);
-        return clients.find(client)
-                .thenCompose(found -> latest(client, MOST))
-                .thenCompose(entries -> redeliver(client, entries));
+        return deliverable(client).thenCompose(entries -> redeliver(client, entries));
     }
 
     private CompletionStage<Redelivered> redeliverOne(Request request) {
         ClientId client = ClientResource.clientOrQueue(request);
         String id = request.path("message");
-        return clients.find(client).thenCompose(found -> latest(client, MOST)).thenCompose(entries -> {
+        return deliverable(client).thenCompose(entries -> {
             List<Entry> wanted =
                     entries.stream().filter(entry -> entry.id().equals(id)).toList();
             if (wanted.isEmpty()) {
