@@ -61,7 +61,7 @@ final class RocketMqKeys {
             .describe("How long one attempt to store a message may take.");
     static final Key<Boolean> WAIT_FOR_SLAVE = STORAGE.key("waitForSlave", "false", Syntax.flag())
             .describe(
-                    "Whether a message is acknowledged only after a slave has stored it too. Each master then needs a slave.");
+                    "Whether a message is acknowledged only after a slave has stored it too. That covers a gateway that fails together with the master. Each master then needs a slave.");
     static final Key<Boolean> DELIVER_FROM_MEMORY = STORAGE.key("deliverFromMemory", "true", Syntax.flag())
             .describe("Whether subscribers get new messages from memory, before they are read back from RocketMQ.");
     static final Key<String> BROKER_BY = STORAGE.key(
@@ -91,7 +91,7 @@ final class RocketMqKeys {
             .describe(
                     "Budget for all messages on their way to clients, raised to 32 MB if it is less; 0: one eighth of the heap.");
     static final Key<Long> PENDING_MEMORY = STORAGE.key("pendingMemoryBytes", "0", Syntax.bytes(1 << 16))
-            .describe("Memory for messages that are on their way to a broker; 0: a quarter of the heap.");
+            .describe("Memory for messages that are on their way to a broker; 0: a quarter of the heap. Acknowledged messages take up to half as much again, until the broker has flushed and copied them.");
 
     static final KeySection TLS = new KeySection(SERVICE, "TLS to RocketMQ");
     static final Key<Boolean> TLS_ENABLED = TLS.key("rocketmqTls", "false", Syntax.flag())

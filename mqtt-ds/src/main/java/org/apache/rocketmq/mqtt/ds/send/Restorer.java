@@ -82,7 +82,7 @@ final class Restorer implements BrokerListener {
         this.scheduler = pipeline.senders().context().scheduler();
         this.peers = peers;
         this.restored = meters.counter("mqtt_spare_restored");
-        this.givenUp = meters.discard("not_restored");
+        this.givenUp = meters.discard("reference_lost");
         spares.whenLate(this::onLoss);
         SERVICE.serve(
                 peers, (node, question) -> Stages.start(() -> answer(question), task -> scheduler.after(0, task)));
