@@ -20,10 +20,13 @@ import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between a member's network and its Raft server. Guards against two faults of Ratis 3.3, which both need a
- * follower that still writes entries. Delete it when a release has their fixes. Any thread.
+ * Stands between a member's network and its Raft server. Guards against three faults of Ratis 3.3, on the side
+ * of the follower. Delete it when a release has their fixes. Any thread.
  */
 final class AppendGuard implements InvocationHandler {
+
+    /** The library counts its calls from 1. */
+    private static final long NO_CALL = -1;
 
     private final RaftServer server;
     private final AtomicInteger openAppends = new AtomicInteger();
@@ -41,7 +44,8 @@ final class AppendGuard implements InvocationHandler {
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         try {
             return switch (method.getName()) {
-                case "appendEntriesAsync" -> append((AppendEntriesRequestProto) arguments[0]);
+                case "appendEntriesAsync" ->
+                    append((AppendEntriesRequestProto) arguments[0]).thenApply(AppendGuard::withoutLease);
                 case "installSnapshot" -> install((InstallSnapshotRequestProto) arguments[0]);
                 default -> method.invoke(server, arguments);
             };
@@ -76,6 +80,20 @@ final class AppendGuard implements InvocationHandler {
                         .setResult(AppendResult.NOT_LEADER)
                         .setTerm(present)
                         .setMatchIndex(RaftLog.INVALID_LOG_INDEX)
+                        .build();
+    }
+
+    /**
+     * RATIS-2845: the leader renews its lease with each reply that belongs to one of its requests, also with a refusal. It
+     * would then answer reads until it has stepped down, while the new leader changes the state. A refusal that belongs to
+     * no request renews nothing, and still makes it step down.
+     * See {@code AppendGuardTest#aRefusalOfTheLeaderBelongsToNoRequest}.
+     */
+    private static AppendEntriesReplyProto withoutLease(AppendEntriesReplyProto reply) {
+        return reply.getResult() != AppendResult.NOT_LEADER
+                ? reply
+                : reply.toBuilder()
+                        .setServerReply(reply.getServerReply().toBuilder().setCallId(NO_CALL))
                         .build();
     }
 

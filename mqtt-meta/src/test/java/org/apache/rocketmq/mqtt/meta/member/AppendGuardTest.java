@@ -14,6 +14,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
@@ -55,6 +56,22 @@ final class AppendGuardTest {
                 .returns(result, AppendEntriesReplyProto::getResult)
                 .returns(termAfterWrite, AppendEntriesReplyProto::getTerm)
                 .returns(matchIndex, AppendEntriesReplyProto::getMatchIndex);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SUCCESS, 12", "INCONSISTENCY, 12", "NOT_LEADER, -1"})
+    void aRefusalOfTheLeaderBelongsToNoRequest(AppendResult result, long callId) throws IOException {
+        AppendEntriesRequestProto heartbeat = AppendEntriesRequestProto.getDefaultInstance();
+        written.complete(AppendEntriesReplyProto.newBuilder()
+                .setServerReply(RaftRpcReplyProto.newBuilder().setCallId(12))
+                .setResult(result)
+                .setTerm(4)
+                .build());
+
+        assertThat(guarded.appendEntriesAsync(heartbeat).join())
+                .returns(result, AppendEntriesReplyProto::getResult)
+                .returns(4L, AppendEntriesReplyProto::getTerm)
+                .returns(callId, reply -> reply.getServerReply().getCallId());
     }
 
     @Test
