@@ -122,6 +122,7 @@ tests:
       - {series: 'mqtt_meta_members_differing{job="mqtt-meta",instance="two"}', values: '1x30'}
       - {series: 'mqtt_meta_member_unreached{job="mqtt-meta",instance="two"}', values: '2x30'}
       - {series: 'mqtt_meta_disk_slow{job="mqtt-gateway",instance="one"}', values: '1x30'}
+      - {series: 'mqtt_clock_ahead_ms{job="mqtt-gateway",instance="one"}', values: '-604800000x30'}
       - {series: 'mqtt_meta_disk_low{job="mqtt-gateway",instance="one"}', values: '1x30'}
       - {series: 'mqtt_meta_disk_full{job="mqtt-gateway",instance="one"}', values: '1x30'}
       - {series: 'mqtt_topics_closed_in_use{job="mqtt-gateway",instance="one"}', values: '1x30'}
@@ -179,6 +180,7 @@ tests:
           - {labels: '{alertname="MqttMetadataDiffers"}', value: 1}
           - {labels: '{alertname="MqttMetadataDamaged"}', value: 1}
           - {labels: '{alertname="MqttMemberUnreached"}', value: 1}
+          - {labels: '{alertname="MqttClockWrong"}', value: 1}
           - {labels: '{alertname="MqttDiskSlow"}', value: 1}
           - {labels: '{alertname="MqttDiskLow"}', value: 1}
           - {labels: '{alertname="MqttDiskFull"}', value: 1}

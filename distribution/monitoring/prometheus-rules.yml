@@ -416,6 +416,14 @@ groups:
           description: '{{ $labels.instance }} has found damage ({{ $value }}). Check its disk; its /status names the file and the remedy.'
           help: docs/operation/operation.md#alerts
 
+      - alert: MqttClockWrong
+        expr: abs(mqtt_clock_ahead_ms) / 1000 >= 1
+        labels: {severity: warning}
+        annotations:
+          summary: The clock of a host is wrong
+          description: 'The clock of {{ $labels.instance }} differs from the time of the cluster by {{ $value | humanizeDuration }}. Check its time service (NTP), before a second clock is wrong.'
+          help: docs/operation/operation.md#clocks
+
       - alert: MqttDiskSlow
         expr: avg_over_time(mqtt_meta_disk_slow[2m]) > 0.5
         labels: {severity: warning}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import org.apache.rocketmq.mqtt.meta.clock.ClusterClock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -61,7 +62,8 @@ record DurableState(
             UnaryOperator<String> bind,
             Meters meters,
             Scheduler scheduler,
-            Host host) {
+            ClusterClock clock) {
+        Host host = clock.host();
         MetadataChoice choice = settings.metadata();
         DataFolder nodeFolder = DataFolder.open(choice.nodeDirectory());
         LocalMember member = null;
@@ -92,6 +94,7 @@ record DurableState(
                 node.get().prepare(metadata, meters);
             }
             demandKeysOfUpgrade(metadata, settings.access().missingForUpgrade());
+            metadata.keepTime(clock, meters);
             start(metadata, choice);
             LOG.info("node={} {}", name, metadata.status());
             return new DurableState(name, nodeFolder, member, metadata, host);

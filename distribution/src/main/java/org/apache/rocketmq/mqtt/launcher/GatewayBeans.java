@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import org.apache.rocketmq.mqtt.meta.clock.ClusterClock;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
@@ -115,8 +116,13 @@ class GatewayBeans {
     private static final long FIGURES_MILLIS = 1_000;
 
     @Bean
-    Host host() {
-        return Host.system();
+    ClusterClock clusterClock() {
+        return new ClusterClock(Host.system());
+    }
+
+    @Bean
+    Host host(ClusterClock clusterClock) {
+        return clusterClock.host();
     }
 
     @Bean
@@ -162,8 +168,8 @@ class GatewayBeans {
             Peering peering,
             Meters meters,
             ThreadScheduler scheduler,
-            Host host) {
-        return DurableState.open(settings, node, peering::bind, meters, scheduler, host);
+            ClusterClock clusterClock) {
+        return DurableState.open(settings, node, peering::bind, meters, scheduler, clusterClock);
     }
 
     @Bean(destroyMethod = "")

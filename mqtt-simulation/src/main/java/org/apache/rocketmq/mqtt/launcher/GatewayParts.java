@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import org.apache.rocketmq.mqtt.meta.clock.ClusterClock;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -83,12 +84,13 @@ public final class GatewayParts {
 
     /** Returns when clients can connect. After a {@link StartException} the process must end. */
     public GatewayParts(Settings settings, Surroundings around) throws InterruptedException {
-        Host host = around.host;
+        ClusterClock clock = new ClusterClock(around.host);
+        Host host = beans.host(clock);
         Meters meters = around.meters;
         ThreadScheduler scheduler = own(beans.scheduler(host));
         PauseDetector pauses = beans.stalls(host);
         Peering peering = own(beans.peering(settings, meters, host, around.network));
-        metadata = openMetadata(settings.metadata(), peering, scheduler, around);
+        metadata = openMetadata(settings.metadata(), peering, scheduler, clock, around);
         try {
             AccessFeed access = beans.accessFeed(metadata, scheduler, host);
             tenants = beans.tenants(settings, access, host);
@@ -192,7 +194,7 @@ public final class GatewayParts {
     }
 
     private Metadata openMetadata(
-            Settings.MetadataChoice choice, Peering peering, Scheduler scheduler, Surroundings around)
+            Settings.MetadataChoice choice, Peering peering, Scheduler scheduler, ClusterClock clock, Surroundings around)
             throws InterruptedException {
         Metadata opened = own(Metadata.remote(
                 group -> around.members,
@@ -202,7 +204,8 @@ public final class GatewayParts {
                 choice.own().timing(),
                 around.meters,
                 scheduler,
-                around.host));
+                clock.host()));
+        opened.keepTime(clock, around.meters);
         around.beforeStart.accept(opened);
         try {
             DurableState.start(opened, choice);

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.ExecutionException;
+import org.apache.rocketmq.mqtt.meta.clock.ClusterClock;
+import org.apache.rocketmq.mqtt.meta.clock.ClockComparison;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -118,6 +124,7 @@ public final class Metadata implements AutoCloseable {
     private final Scheduler scheduler;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile boolean keepsWayBack;
+    private volatile @Nullable ClockComparison clocks;
     private volatile @Nullable Runnable ifEarlierInstallation;
     private volatile Consumer<Throwable> failure = fault -> {};
     private volatile Supplier<Optional<MetaMember>> memberOfNode = Optional::empty;
@@ -361,6 +368,15 @@ public final class Metadata implements AutoCloseable {
         ifEarlierInstallation = check;
     }
 
+    /** Sets a clock by the members of the root, from the start on. Call this before the start. */
+    public void keepTime(ClusterClock clock, Meters meters) {
+        partitions.root().transport().clocks().ifPresent(members -> {
+            ClockComparison comparison = new ClockComparison(clock, members, scheduler);
+            comparison.measure(meters);
+            clocks = comparison;
+        });
+    }
+
     /** Adds a member of the partition that runs in this process to {@link #status} and {@link #problems}. */
     public void reportOn(Supplier<Optional<MetaMember>> own) {
         memberOfNode = own;
@@ -405,6 +421,7 @@ public final class Metadata implements AutoCloseable {
         if (check != null && guards.get(Homes.ROOT).beganWithEarlierFormat()) {
             check.run();
         }
+        awaitTime(patience);
         lease.offer(format);
         if (partitions.size() > 1) {
             PartitionCheck.Found found = new PartitionCheck(partitions, patience, meta.host()).run();
@@ -423,6 +440,20 @@ public final class Metadata implements AutoCloseable {
         }
         if (format < DataFormat.NEWEST && !keepsWayBack) {
             upgradeEnd.start();
+        }
+    }
+
+    /** After the guards, which have found all members and opened the connections to them. */
+    private void awaitTime(Duration patience) throws InterruptedException {
+        ClockComparison comparison = clocks;
+        if (comparison == null) {
+            return;
+        }
+        comparison.start();
+        try {
+            meta.host().await(comparison.known(), patience);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new GatewayException(Category.RETRY, "the members have not told the time in " + patience, e);
         }
     }
 
@@ -453,6 +484,17 @@ public final class Metadata implements AutoCloseable {
         if (member != null) {
             return member.problems();
         }
+        return Stream.concat(problemsOfMembers().stream(), problemsOfClocks())
+                .distinct() // the member of a node reports the same clock
+                .toList();
+    }
+
+    private Stream<String> problemsOfClocks() {
+        return Stream.ofNullable(clocks)
+                .flatMap(known -> Stream.concat(known.problemOfHost().stream(), known.problemsOfMembers().stream()));
+    }
+
+    private List<String> problemsOfMembers() {
         return Stream.concat(
                         partitions.all().stream()
                                 .flatMap(partition ->
@@ -590,6 +632,7 @@ public final class Metadata implements AutoCloseable {
         if (!closed.complete(null)) {
             return;
         }
+        Optional.ofNullable(clocks).ifPresent(ClockComparison::close);
         upgradeEnd.close();
         duties.close();
         lease.close();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import org.apache.rocketmq.mqtt.meta.clock.ClockComparison;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +144,21 @@ final class RemoteTransport implements Transport {
                             addresses.stream()
                                     .filter(address -> !formats.containsKey(address))
                                     .toList()));
+        });
+    }
+
+    @Override
+    public Optional<ClockComparison.Members> clocks() {
+        return Optional.of(new ClockComparison.Members() {
+            @Override
+            public List<String> addresses() {
+                return List.copyOf(connections.keySet());
+            }
+
+            @Override
+            public CompletionStage<Answer> ask(String address, Query query) {
+                return askAlone(Objects.requireNonNull(connections.get(address)), query);
+            }
         });
     }
 

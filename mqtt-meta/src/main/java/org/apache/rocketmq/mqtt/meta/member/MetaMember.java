@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.member;
 
+import org.apache.rocketmq.mqtt.meta.clock.ClockComparison;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -87,6 +88,8 @@ public final class MetaMember implements AutoCloseable {
     private final SickHostWatch hosts;
     private final MemberHealth health;
     private final LeaderExpiry expiry;
+    private final MemberClocks otherClocks;
+    private final ClockComparison clocks;
 
     /** Null if the folder had the metadata at the start. */
     private final @Nullable PartitionJoin join;
@@ -119,7 +122,7 @@ public final class MetaMember implements AutoCloseable {
         this.names = host.newScheduler("mqtt-meta-names");
         this.settings = settings;
 
-        this.times = new SystemTimes(settings.directory(), host::millis);
+        this.times = new SystemTimes(settings.directory(), this::millis);
         this.machine = new MetaStateMachine(
                 settings.directory(),
                 settings.timing().snapshotEvery(),
@@ -135,6 +138,8 @@ public final class MetaMember implements AutoCloseable {
         this.hosts = new SickHostWatch(settings, disk, scratch, () -> isReady() && !isUnfit(), host);
         machine.heed(disk, hosts);
         this.health = new MemberHealth(settings, machine, audit.comparisons, hosts);
+        this.otherClocks = new MemberClocks(partitionAdmin, host);
+        this.clocks = replica.compareClocks(RaftMembers.self(settings), otherClocks);
         this.expiry = new LeaderExpiry(replica, this::submit, settings.timing(), scheduler, host);
         PartitionFinder finder = new PartitionFinder(settings, partitionAdmin, host);
         Optional<PartitionFile> record = finder.findInFolder();
@@ -186,6 +191,7 @@ public final class MetaMember implements AutoCloseable {
         meters.gauge("mqtt_meta_disk_low", () -> disk.level() == DiskRoom.Level.AMPLE ? 0 : 1);
         meters.gauge("mqtt_meta_disk_full", () -> disk.level().isFull() ? 1 : 0);
         hosts.measure(meters);
+        clocks.measure(meters);
         expiry.measure(meters);
     }
 
@@ -204,6 +210,7 @@ public final class MetaMember implements AutoCloseable {
             watch(division());
         }
         server.start();
+        clocks.start();
         if (join != null) {
             ExecutorService thread = host.newPool("mqtt-meta-group-search", 1, 1);
             thread.execute(join);
@@ -217,6 +224,10 @@ public final class MetaMember implements AutoCloseable {
         if (identity != null) {
             scheduler.every(identity.refreshMillis(), identity::refresh);
         }
+    }
+
+    private long millis() {
+        return replica.millis();
     }
 
     private void observeTime() {
@@ -253,6 +264,8 @@ public final class MetaMember implements AutoCloseable {
 
     private void watch(RaftServer.Division division) {
         commitReports.begin(division);
+        otherClocks.begin(division);
+        clocks.compareSoon();
         machine.describeMembers(() -> health.members(division));
         audit.begin(division);
         scheduler.every(expiry.pauseMillis(), new UnreadyLeader(division));
@@ -266,7 +279,7 @@ public final class MetaMember implements AutoCloseable {
         boolean hasFollowers = running()
                 .filter(division -> !new LeaderTransfer(division).followers().isEmpty())
                 .isPresent();
-        if (hasFollowers && machine.claimChecksums()) {
+        if (hasFollowers && replica.leadsForMillis() >= 0 && machine.claimChecksums()) {
             CompletionStage<Reply> _ = submit(MetaCodec.ENTRY.encode(StateChecksums.REQUEST))
                     .whenComplete((reply, fault) -> LOG.debug("checksums requested", fault));
         }
@@ -308,6 +321,7 @@ public final class MetaMember implements AutoCloseable {
                         audit.comparisons.problem().stream(),
                         disk.problem().stream(),
                         hosts.problems().stream(),
+                        clocks.problemOfHost().stream(),
                         audit.damages().stream(),
                         missingNodes().stream())
                 .flatMap(texts -> texts)
@@ -478,6 +492,8 @@ public final class MetaMember implements AutoCloseable {
         }
         audit.close();
         hosts.close();
+        clocks.close();
+        otherClocks.close();
         running().ifPresent(this::handOver);
         scheduler.close();
         names.close();

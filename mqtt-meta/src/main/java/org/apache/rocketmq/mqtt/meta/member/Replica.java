@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.member;
 
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.meta.clock.ClockReport;
+import org.apache.rocketmq.mqtt.meta.clock.ClusterClock;
+import org.apache.rocketmq.mqtt.meta.clock.ClockComparison;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,18 +68,73 @@ public final class Replica implements AutoCloseable {
     final RoutePolls routePolls;
 
     private final Member owner;
+    private final Scheduler scheduler;
+    private final ClusterClock clock;
     private final Host host;
     private final QueryThreads readers;
+
+    /** Null until {@link #compareClocks}. */
+    private volatile @Nullable Clocks clocks;
+
+    private record Clocks(String self, ClockComparison.Members voters, ClockComparison comparison) {}
 
     /** Proves nothing unless this is a separate member without TLS. */
     volatile SecretProof proof = SecretProof.NONE;
 
-    public Replica(Member owner, Scheduler scheduler, Host host) {
+    public Replica(Member owner, Scheduler scheduler, Host machine) {
         this.owner = owner;
-        this.host = host;
+        this.scheduler = scheduler;
+        this.clock = new ClusterClock(machine);
+        this.host = clock.host();
         this.leadership = new Leadership(host);
         this.readers = new QueryThreads(host);
         this.routePolls = new RoutePolls(this::state, scheduler, host);
+    }
+
+    /** Makes this member keep the time of the cluster, and not that of its host. Call this once, before it can lead. */
+    public ClockComparison compareClocks(String self, ClockComparison.Members voters) {
+        ClockComparison.Members withSelf = new ClockComparison.Members() {
+            @Override
+            public List<String> addresses() {
+                return voters.addresses();
+            }
+
+            @Override
+            public CompletionStage<Answer> ask(String address, Query query) {
+                return address.equals(self)
+                        ? CompletableFuture.completedStage(clockReport())
+                        : voters.ask(address, query);
+            }
+        };
+        ClockComparison comparison = new ClockComparison(clock, withSelf, scheduler);
+        clocks = new Clocks(self, voters, comparison);
+        return comparison;
+    }
+
+    private Answer clockReport() {
+        Clocks own = clocks;
+        String self = own == null ? "" : own.self;
+        List<String> voters = own == null ? List.of() : own.voters.addresses();
+        MetaState open = owner.state();
+        long storedMillis = open == null || open.clockMillis() == 0
+                ? 0
+                : open.clockMillis() + open.clockLag().orElse(0) - Command.SetClockLag.MARGIN_MILLIS;
+        return clock.report(self, voters.contains(self) ? voters.size() : 0, storedMillis)
+                .answer();
+    }
+
+    /**
+     * A member with a wrong clock can be elected before it has compared it. Its first entry would delete the retained
+     * messages that seem too old. See {@code ClusterTimeTest#aLeaderThatStartsWithAWrongClockStampsNoEntryWithIt}.
+     */
+    private boolean knowsTime() {
+        Clocks own = clocks;
+        return own == null || own.comparison.known().isDone();
+    }
+
+    /** The time of the cluster. */
+    long millis() {
+        return host.millis();
     }
 
     /** @throws GatewayException of category RETRY if the state is closed */
@@ -89,6 +148,10 @@ public final class Replica implements AutoCloseable {
 
     public void leaderChanged(boolean isSelf) {
         leadership.changed(isSelf);
+        Clocks own = clocks;
+        if (own != null && !knowsTime()) {
+            own.comparison.compareSoon(); // most members answer now
+        }
     }
 
     /** This member leads and has applied all committed entries. */
@@ -101,9 +164,9 @@ public final class Replica implements AutoCloseable {
         routePolls.routesChanged();
     }
 
-    /** How long this member has been the leader; negative if it does not lead. */
+    /** How long this member has been the leader; negative if it does not lead, or does not know the time yet. */
     long leadsForMillis() {
-        return owner.leadingTerm() >= 0 ? leadership.leadsForMillis() : -1;
+        return owner.leadingTerm() >= 0 && knowsTime() ? leadership.leadsForMillis() : -1;
     }
 
     /** The time for a new entry. Only for the leader. */
@@ -151,6 +214,9 @@ public final class Replica implements AutoCloseable {
     public CompletableFuture<byte[]> read(ByteBuffer encoded) {
         MemberRequest request = MemberRequest.CODEC.decode(encoded);
         if (request instanceof MemberRequest.RunQuery now) {
+            if (now.query().equals(ClockReport.QUERY)) {
+                return CompletableFuture.completedFuture(MetaCodec.ANSWER.encode(clockReport()));
+            }
             return owner.answerAtOnce(now.query())
                     .map(CompletableFuture::completedFuture)
                     .orElseGet(() -> answerAsync(now.query()))
@@ -165,7 +231,7 @@ public final class Replica implements AutoCloseable {
             return CompletableFuture.failedFuture(new StateMachineException("this member does not lead"));
         }
         if (request instanceof MemberRequest.ConfirmLeader) {
-            return leadership.leadsForMillis() < 0
+            return leadsForMillis() < 0
                     ? CompletableFuture.failedFuture(new StateMachineException("this leader is not ready"))
                     : CompletableFuture.completedFuture(Codec.I64.encode(term));
         }

@@ -49,7 +49,10 @@ public record Disturbance(Kind kind, int gateway, int other, long from, long to)
         /** Between the front and a gateway. */
         LINK_CUT,
         CLIENTS_CUT,
-        CLOCK_SKEW
+        /** The clock of a broker, of a single node or of most members is wrong, or a clock runs at a wrong rate. */
+        CLOCK_SKEW,
+        /** A clock has jumped, and most members have the right time. It excuses nothing. */
+        CLOCK_OUTVOTED
     }
 
     public Disturbance {

@@ -55,7 +55,7 @@ enum Excuse {
     PATH_BROKEN,
     /** A gateway stops or is drained. */
     PLANNED_STOP,
-    /** The assumption that wall clocks agree. */
+    /** The assumptions that the clocks of the brokers and of most members are right, and that no clock drifts. */
     CLOCKS_DIFFER,
 
     /** The client does not read or does not acknowledge. */

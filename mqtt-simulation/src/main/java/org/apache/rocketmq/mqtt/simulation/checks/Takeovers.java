@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.simulation.checks;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.BROKER_FAILED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.CLIENTS_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.CLOCK_OUTVOTED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.CLOCK_SKEW;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
@@ -129,7 +130,7 @@ record Takeovers(Limits limits, Disturbances faults) {
 
     /** A gateway does not notice that its clients or the front cannot reach it, nor that its clock is wrong. */
     private static boolean isOfOneHost(Disturbance fault) {
-        return isElection(fault) || (fault.gateway() != ANY && !fault.isOneOf(CLIENTS_CUT, LINK_CUT, CLOCK_SKEW));
+        return isElection(fault) || (fault.gateway() != ANY && !fault.isOneOf(CLIENTS_CUT, LINK_CUT, CLOCK_SKEW, CLOCK_OUTVOTED));
     }
 
     private static boolean isElection(Disturbance fault) {

@@ -22,7 +22,21 @@ public record ClockFault(Duration at, Target target, Duration jump, int driftPer
             machine.setClockRate(1);
             machine.jumpWallClock(Duration.ofMillis(cluster.clients().millis() - machine.millis()));
         });
-        log.add(Disturbance.Kind.CLOCK_SKEW, target.gatewayOrAny(), Disturbance.ANY, lasts);
+        Disturbance.Kind kind = driftPerMille == 0 && isOutvoted(cluster, machine)
+                ? Disturbance.Kind.CLOCK_OUTVOTED
+                : Disturbance.Kind.CLOCK_SKEW;
+        log.add(kind, target.gatewayOrAny(), Disturbance.ANY, lasts);
+    }
+
+    /** Gateways and members take the time of most members, and a front needs none. Brokers keep their own. */
+    private boolean isOutvoted(Cluster cluster, Machine machine) {
+        long right = cluster.clients().millis();
+        long rightMembers = cluster.members().stream()
+                .filter(member -> !member.equals(machine) && Math.abs(member.millis() - right) <= 1)
+                .count();
+        return target.role() != Target.Role.MASTER
+                && cluster.members().size() > 1
+                && rightMembers > cluster.members().size() / 2;
     }
 
     @Override

@@ -81,6 +81,7 @@ public final class MetaGroup {
         SimMember started =
                 new SimMember(member, network.of(machine.newProcess(name)), disk, new Wires(), timing, checks);
         started.listen(SimMember.PORT + number);
+        started.compareClocks(addresses().get(member), addresses(), networkOf(started.process));
         return started;
     }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.meta;
 
+import org.apache.rocketmq.mqtt.meta.client.MemberNetwork;
+import org.apache.rocketmq.mqtt.meta.client.MemberLink;
+import org.apache.rocketmq.mqtt.meta.clock.ClockComparison;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +79,25 @@ final class SimMember implements Replica.Member, RaftServer.StateMachine {
                     CompletionStage<?> unusedAnswer = Stages.invoke(() -> serve(Kind.valueOf(kind), request))
                             .whenComplete((answer, fault) -> Frames.answer(channel, id, answer, fault));
                 }));
+    }
+
+    /** @param voters the addresses of all members */
+    void compareClocks(String self, List<String> voters, MemberNetwork network) {
+        Map<String, MemberLink> links = new TreeMap<>();
+        replica.compareClocks(self, new ClockComparison.Members() {
+                    @Override
+                    public List<String> addresses() {
+                        return voters;
+                    }
+
+                    @Override
+                    public CompletionStage<Answer> ask(String address, Query query) {
+                        return links.computeIfAbsent(address, network::connect)
+                                .send(Kind.LEADER_CHECK, MemberRequest.CODEC.encode(new MemberRequest.RunQuery(query)))
+                                .thenApply(MetaCodec.ANSWER::decode);
+                    }
+                })
+                .start();
     }
 
     private CompletionStage<byte[]> serve(Kind kind, byte[] request) {

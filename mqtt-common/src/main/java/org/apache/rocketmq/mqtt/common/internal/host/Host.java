@@ -24,7 +24,7 @@ public interface Host extends InstantSource {
     /** The monotonic clock. Only differences have a meaning, and they may overflow. */
     long nanos();
 
-    /** The wall clock, which can jump and differs between hosts. */
+    /** The wall clock. It can jump. For a gateway with several members, it is the time that most of their clocks show. */
     @Override
     long millis();
 

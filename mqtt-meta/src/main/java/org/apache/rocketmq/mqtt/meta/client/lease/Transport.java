@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client.lease;
 
+import java.util.Optional;
+import org.apache.rocketmq.mqtt.meta.clock.ClockComparison;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +28,11 @@ public interface Transport extends AutoCloseable {
     /** The members in the last answer of the leader; empty for a member in this process. */
     default List<Answer.Member> members() {
         return List.of();
+    }
+
+    /** Empty for a member in this process. */
+    default Optional<ClockComparison.Members> clocks() {
+        return Optional.empty();
     }
 
     /** Asks each member that the leader names. */
