@@ -81,7 +81,7 @@ record FirmwareCheck(History history, Excuses excuses, Verdict verdict) {
                     false,
                     () -> excuses.repeats()
                             .reservedId(connection, release.at())
-                            .or(() -> excuses.repeats().discardedInFlight(connection)),
+                            .or(() -> excuses.repeats().discardedInFlight(connection, 0)),
                     () -> describe(connection, release) + ", which it never had");
             return;
         }
@@ -89,7 +89,10 @@ record FirmwareCheck(History history, Excuses excuses, Verdict verdict) {
         verdict.check(
                 "pubrel-unknown",
                 isEarlier && last.at() >= last.connection().heardByGateway,
-                () -> excuses.repeats().completionLost(last.at(), release.at()).filter(excuse -> isEarlier),
+                // A later connection may have given the ID to a message that it never sent.
+                () -> excuses.repeats().completionLost(last.at(), release.at())
+                        .or(() -> excuses.repeats().discardedInFlight(connection, last.at()))
+                        .filter(excuse -> isEarlier),
                 () -> describe(connection, release) + ", which it had completed at " + Times.text(last.at()));
     }
 

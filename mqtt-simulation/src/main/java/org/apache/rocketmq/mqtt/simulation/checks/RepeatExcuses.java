@@ -73,17 +73,19 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                         Excuse.GATEWAY_AWAY.when(session.client.isMqtt5() || mayHaveSent(session, failed, released)));
     }
 
-    /** For the PUBREL of a message that an earlier connection may have carried, and that is too old or no longer retained. */
-    Optional<Excuse> discardedInFlight(Connection connection) {
+    /**
+ * For the PUBREL of a message that an earlier connection may have carried, and that is too old, no longer retained, or lost for good.
+     *
+     * @param freeSince when the client last completed a message with that ID
+     */
+    Optional<Excuse> discardedInFlight(Connection connection, long freeSince) {
         List<Subscription> earlier = Objects.requireNonNull(connection.session).subscriptions.stream()
                 .filter(subscription -> subscription.requested < connection.opened)
                 .toList();
         return Excuse.DISCARDED_IN_FLIGHT.when(causes.history().messages.stream()
                 .filter(message -> message.qos == 2)
                 .filter(message -> message.mustBeDiscarded
-                        || message.retain
-                        || message.destroyed
-                        || message.entryDestroyed != NEVER)
+                        || (message.retain && freeSince == 0) || (lostAt(message) != NEVER && lostAt(message) > freeSince && isNotRestored(message, connection.accepted)))
                 .filter(message -> message.sent < connection.accepted)
                 .anyMatch(message -> earlier.stream().anyMatch(subscription -> subscription.matches(message))));
     }
@@ -126,13 +128,9 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                         .anyMatch(first -> first.at < second.at
                                 && first.connection.session == second.connection.session
                                 && faults.hit(ANY, first.at, first.at, Disturbance.Kind.SLAVE_AWAY));
-        // Sessions skip a restored message. A replay does not, and a send that got no answer is not restored, but
-        // repeated.
+        // Sessions skip a restored message, but a replay does not.
         boolean isNotRestored = mayPrecedeSlave
-                && (causes.lacksSpare(message, second.at)
-                        || Objects.requireNonNull(second.connection.session).hasReplay()
-                        || message.acknowledged
-                                > Math.min(message.entryDestroyed, message.destroyed ? message.lastDestroyed : NEVER));
+                && (isNotRestored(message, second.at) || Objects.requireNonNull(second.connection.session).hasReplay());
         return Excuse.BROKER_LOST_ENTRY
                 .when(isNotRestored && message.entryDestroyed < second.at)
                 .or(() -> Excuse.BROKER_LOST_MESSAGE.when(isNotRestored && message.destroyed))
@@ -145,6 +143,15 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                         ? storedTwice(message)
                         : Optional.empty())
                 .or(() -> Excuse.ROUTE_COPY.when(!second.connection.client.isMqtt5() && causes.mayBeCopy(second)));
+    }
+
+    /** A send that got no answer is not restored, but repeated. */
+    private boolean isNotRestored(Message message, long by) {
+        return causes.lacksSpare(message, by) || message.acknowledged > lostAt(message);
+    }
+
+    private static long lostAt(Message message) {
+        return Math.min(message.entryDestroyed, message.destroyed ? message.lastDestroyed : NEVER);
     }
 
     /** Each write and each restored entry explains one arrival, and so does each attempt that was delivered before it was stored. */
