@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
+import java.util.stream.Stream;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent;
+import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections.Ended;
+import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections.Opened;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -100,6 +105,41 @@ final class NodeRemainsTest {
 
     private boolean hasWills(String node) {
         return ((Answer.RouteDelta) state.query(new Query.RouteChanges(node, 1, -1, 1, null, -1))).hasWills();
+    }
+
+    @Test
+    void handsTheConnectionsOutInPagesUntilTheyAreRemoved() {
+        Set<String> features = Feature.namesIn(7);
+        assertThat(join("dead", 1, features)).isEqualTo(Result.DONE);
+        ClientEvent.Connection connection = new ClientEvent.Connection("", "::1", 1883, "5.0", 60, true, 0, 0);
+        List<Opened> all = IntStream.range(0, CLIENTS)
+                .mapToObj(number -> writer.claim("dead", "c" + number, true, null).claim())
+                .map(claim -> new Opened(claim.client(), claim.epoch(), "dead", connection))
+                .toList();
+        writer.done("dead", new Command.AddConnections(all));
+        writer.now += 100;
+        assertThat(join("live", 1, features)).isEqualTo(Result.DONE);
+        assertThat(takeEnded()).isEmpty();
+        long now = writer.now;
+        close();
+        open();
+        writer.now = now;
+        expireInBoundedEntries();
+
+        List<Opened> first = takeEnded();
+        List<Opened> second = takeEnded();
+        assertThat(List.of(first, second)).noneMatch(List::isEmpty);
+        assertThat(Stream.concat(first.stream(), second.stream()).toList()).isEqualTo(all);
+        assertThat(takeEnded()).isEmpty();
+
+        writer.done("live", new Command.RemoveConnections(first.stream().map(Opened::epoch).toList()));
+        writer.now += ConnectionRows.REPORT_MILLIS;
+        assertThat(takeEnded()).isEqualTo(second);
+    }
+
+    private List<Opened> takeEnded() {
+        Result taken = writer.apply("live", new Command.TakeEndedConnections());
+        return ((Result.EndedConnections) taken).connections().stream().map(Ended::opened).toList();
     }
 
     @Test
