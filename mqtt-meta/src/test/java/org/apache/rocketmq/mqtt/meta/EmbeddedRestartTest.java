@@ -46,6 +46,8 @@ final class EmbeddedRestartTest {
     @TempDir
     private Path temp;
 
+    private long lastEpoch;
+
     private Path before;
     private Path after;
 
@@ -298,9 +300,10 @@ final class EmbeddedRestartTest {
     }
 
     /** Creates sessions one after the other, so that each has its own log entry. */
-    private static void write(Metadata metadata) {
+    private void write(Metadata metadata) {
         for (int i = 0; i < 50; i++) {
             Claimed claimed = done(metadata.sessions().claim(Claims.of(new ClientId("dev-" + i), false, null)));
+            lastEpoch = claimed.claim().epoch();
             done(metadata.sessions()
                     .write(
                             claimed.claim(),
@@ -312,11 +315,11 @@ final class EmbeddedRestartTest {
         }
     }
 
-    private static void check(MetaSettings settings) throws IOException, InterruptedException {
+    private void check(MetaSettings settings) throws IOException, InterruptedException {
         check(settings, true);
     }
 
-    private static void check(MetaSettings settings, boolean continuesEpochs) throws IOException, InterruptedException {
+    private void check(MetaSettings settings, boolean continuesEpochs) throws IOException, InterruptedException {
         try (Embedded embedded = Embedded.start(settings)) {
             for (int i = 0; i < 50; i++) {
                 List<TopicFilter> found = new ArrayList<>();
@@ -328,7 +331,7 @@ final class EmbeddedRestartTest {
                 if (continuesEpochs) {
                     assertThat(claimed.claim().epoch())
                             .as("no claim took place twice")
-                            .isEqualTo(51 + i);
+                            .isEqualTo(lastEpoch + 1 + i);
                 }
                 assertThat(claimed.state().subscriptions())
                         .containsExactly(Map.entry(new TopicFilter("t/" + i), Qos.AT_LEAST_ONCE));
