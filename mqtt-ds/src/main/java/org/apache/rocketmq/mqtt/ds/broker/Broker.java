@@ -101,6 +101,7 @@ public final class Broker {
     private final Restoration restoration = new Restoration();
     private volatile boolean changesOrder;
     private volatile boolean hadSlave;
+    private volatile boolean hasFlushedLate;
     private volatile boolean isForgotten;
     private volatile long listedGeneration;
     private volatile @Nullable BrokerProgress progress;
@@ -209,7 +210,12 @@ public final class Broker {
     public boolean mayLoseConfirmed() {
         return isRocketMq
                 && !showsOnlyCopiedMessages()
-                && (hadSlave || !capabilities().indexesAfterFlush());
+                && (hadSlave || hasFlushedLate || !capabilities().indexesAfterFlush());
+    }
+
+    /** Despite {@code SYNC_FLUSH}, the broker has confirmed a message that its disk did not have. */
+    public void flushedLate() {
+        hasFlushedLate = true;
     }
 
     public Restoration restoration() {
@@ -566,7 +572,7 @@ public final class Broker {
         return now.firstMark() < 0 ? null : now;
     }
 
-    CommitLogState logState() {
+    public CommitLogState logState() {
         return commitLog.get();
     }
 

@@ -221,7 +221,7 @@ public final class BrokerAdmin {
     CompletionStage<Copies> copies(Broker broker) {
         // The capabilities stay unknown while an overloaded broker does not tell its settings.
         if (broker.logEndRequest == LogEndRequest.REPLICATION_STATUS
-                || broker.capabilities().tellsLogEnd()) {
+                || (broker.capabilities().tellsLogEnd() && broker.logEndRequest != LogEndRequest.COSTLY_RUNTIME_INFO)) {
             return replication(broker).thenApply(BrokerAdmin::copiesIn);
         }
         Map<String, Long> ofSlaves = new ConcurrentHashMap<>();

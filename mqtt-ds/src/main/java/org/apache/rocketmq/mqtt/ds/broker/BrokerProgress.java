@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.ds.broker.remoting.RuntimeInfo;
  */
 public record BrokerProgress(long askedAtNanos, long end, long dispatchedTo, long oldestSendMillis, long bootMillis) {
 
+    static final String NOT_FLUSHED = "remainHowManyDataToFlush";
     private static final long IN_DOUBT = Long.MAX_VALUE;
 
     private static final String UNITS = "KMGTPE";
@@ -34,7 +35,7 @@ public record BrokerProgress(long askedAtNanos, long end, long dispatchedTo, lon
 
     /** At most so many bytes at the end of the log are not on the disk. */
     static long notFlushedBytes(Map<String, String> figures) {
-        return bytes(figures.getOrDefault("remainHowManyDataToFlush", ""));
+        return bytes(figures.getOrDefault(NOT_FLUSHED, ""));
     }
 
     /** RocketMQ 5 also puts the answers to batches into this queue. It reports 0 while one is the first. */

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerAdmin.Copies;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RuntimeInfo;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out which messages of one broker survive any single failure: they are on the master's disk, and each slave has them
@@ -21,16 +22,23 @@ public final class SafeEnd {
     /** RocketMQ's default of {@code haMaxGapNotInSync}, which 4.9 does not apply for us. */
     private static final long LARGEST_GAP = 256 << 20;
 
+    /** RocketMQ's default of {@code flushCommitLogThoroughInterval}, and a second for the disk. */
+    private static final Duration LONGEST_UNFLUSHED = Duration.ofSeconds(11);
+
     private final BrokerCalls calls;
     private final Broker broker;
     private final CopiedLog copied = new CopiedLog();
     /** The slaves that were behind at the last answer. */
-    private Map<String, Lag> lags = Map.of();
+    private Map<String, Seen> lags = Map.of();
+
+    private @Nullable Seen earlierEnd;
+    private long presumedFlushed;
 
     /** Log positions: messages that begin before {@code safe} are safe, and the log ends at {@code end}. */
     public record Answer(long safe, long end) {}
 
-    private record Lag(long offset, long sinceNanos) {}
+    /** The end of a log, and when it was first reported. */
+    private record Seen(long offset, long sinceNanos) {}
 
     public SafeEnd(BrokerCalls calls, Broker broker) {
         this.calls = calls;
@@ -59,12 +67,26 @@ public final class SafeEnd {
 
     private Answer judge(Facts facts) {
         long end = RuntimeInfo.logEnd(facts.figures);
-        // The size is rounded up, but a broker flushes whole messages. So each one that begins before this offset is
-        // safe.
-        long flushed = broker.positionOf(Math.max(0, end - BrokerProgress.notFlushedBytes(facts.figures)));
+        long flushed = flushedIn(facts.figures, end);
         facts.copies.ifPresent(
                 all -> copied.report(broker.positionOf(all.master()), broker.positionOf(slowestOf(all))));
         return new Answer(facts.copies.isEmpty() ? flushed : Math.min(flushed, copied.end()), broker.positionOf(end));
+    }
+
+    private long flushedIn(Map<String, String> figures, long end) {
+        if (figures.containsKey(BrokerProgress.NOT_FLUSHED)) {
+            // The size is rounded up, but a broker flushes whole messages. So each one that begins before this offset
+            // is safe.
+            return broker.positionOf(Math.max(0, end - BrokerProgress.notFlushedBytes(figures)));
+        }
+        // RocketMQ 4.9 does not tell it behind a plug-in for its store. Only its interval for flushes is left to rely
+        // on.
+        long now = broker.host().nanos();
+        if (earlierEnd == null || now - earlierEnd.sinceNanos > LONGEST_UNFLUSHED.toNanos()) {
+            presumedFlushed = earlierEnd == null ? 0 : earlierEnd.offset;
+            earlierEnd = new Seen(broker.positionOf(end), now);
+        }
+        return presumedFlushed;
     }
 
     /** A controller removes the slaves that it would not elect. Otherwise one that has stopped would stop all devices. */
@@ -73,11 +95,11 @@ public final class SafeEnd {
             return 0;
         }
         long now = broker.host().nanos();
-        Map<String, Lag> behind = new HashMap<>();
+        Map<String, Seen> behind = new HashMap<>();
         all.slaves().forEach((slave, offset) -> {
-            Lag before = lags.get(slave);
+            Seen before = lags.get(slave);
             if (offset < all.master()) {
-                behind.put(slave, before != null && before.offset == offset ? before : new Lag(offset, now));
+                behind.put(slave, before != null && before.offset == offset ? before : new Seen(offset, now));
             }
         });
         lags = behind;
@@ -85,7 +107,7 @@ public final class SafeEnd {
                 .filter(lag -> broker.hasController()
                         || (now - lag.sinceNanos < LONGEST_STANDSTILL.toNanos()
                                 && all.master() - lag.offset < LARGEST_GAP))
-                .mapToLong(Lag::offset)
+                .mapToLong(Seen::offset)
                 .reduce(all.master(), Math::min);
     }
 }

@@ -305,7 +305,7 @@ public final class SendCalls {
         String first = response.getExtFields().get("queueOffset");
         for (String id : ids) {
             long queueOffset = first == null ? -1 : Long.parseLong(first) + responses.size();
-            responses.add(new SendResponse(result, positionOf(broker, id), queueOffset, ""));
+            responses.add(new SendResponse(result, positionOf(broker, id), commitLogOffsetOf(id), queueOffset, ""));
         }
         SendResponse last = responses.get(count - 1);
         if (last.position() != UNKNOWN_POSITION && last.queueOffset() >= 0) {

@@ -5,11 +5,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
 
-/** A broker's response to a send. Log position and queue offset are -1 if they are not known or the message is not stored. */
-public record SendResponse(SendResult result, long position, long queueOffset, String detail) {
+/**
+ * A broker's response to a send. The numbers are -1 if they are not known, or the message is not stored.
+ *
+ * @param position in the log; not known while the log is in doubt
+ * @param logOffset as the broker has told it
+ */
+public record SendResponse(SendResult result, long position, long logOffset, long queueOffset, String detail) {
 
     public SendResponse(SendResult result, long position, String detail) {
-        this(result, position, -1, detail);
+        this(result, position, -1, -1, detail);
     }
 
     static final SendResponse NOT_INDEXED =

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.format;
 
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -9,7 +12,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.FormerPlace;
 
-/** The {@link FormerPlace}s of a message as a property: two numbers and a broker for each, all separated by slashes, which no broker has in its name. */
+/** The {@link FormerPlace}s of a message as a property: two numbers and a broker for each, all separated by slashes. */
 final class FormerPlaces {
     private static final int FIELDS = 3;
 
@@ -20,7 +23,8 @@ final class FormerPlaces {
             properties.put(
                     MessageProperties.FORMER_PLACES,
                     places.stream()
-                            .map(each -> each.position() + "/" + each.lostUpTo() + "/" + each.broker())
+                            .map(each -> each.position() + "/" + each.lostUpTo() + "/"
+                                    + URLEncoder.encode(each.broker(), StandardCharsets.UTF_8))
                             .collect(Collectors.joining("/")));
         }
     }
@@ -34,7 +38,7 @@ final class FormerPlaces {
                         .gather(Gatherers.windowFixed(FIELDS))
                         .filter(fields -> fields.size() == FIELDS)
                         .map(fields -> new FormerPlace(
-                                fields.get(2),
+                                URLDecoder.decode(fields.get(2), StandardCharsets.UTF_8),
                                 MessageCodec.numberIn(fields.get(0), Long.MAX_VALUE),
                                 MessageCodec.numberIn(fields.get(1), Long.MAX_VALUE)))
                         .toList();

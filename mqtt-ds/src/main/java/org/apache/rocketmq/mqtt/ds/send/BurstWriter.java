@@ -206,7 +206,7 @@ final class BurstWriter {
                 for (int number = 0; number < messages.size(); number++) {
                     Publication each = messages.get(number).publication();
                     senders.keepSpare(
-                            each, each.original(), messages.get(number).stored(), placeIn(stored, number));
+                            each, each.original(), messages.get(number).stored(), stored.presumedPosition() + number);
                 }
                 references.announce(entry, stored, number -> {
                     // If the reference may be stored twice, subscribers must read the queue. With the second reference
@@ -224,12 +224,6 @@ final class BurstWriter {
             }
             return null;
         });
-    }
-
-    private static long placeIn(Stored reference, int number) {
-        return reference.position() == ArrivalListener.UNKNOWN
-                ? ArrivalListener.UNKNOWN
-                : reference.position() + number;
     }
 
     /**
@@ -397,7 +391,7 @@ final class BurstWriter {
             senders.announce(queues, reference.broker(), reference.position() + number, null);
             // We acknowledge the message, so we must restore its entry after a failover. The gateway that sent the
             // reference may never have learned that it was stored.
-            senders.keepSpare(publication, publication.original(), message, placeIn(reference, number));
+            senders.keepSpare(publication, publication.original(), message, reference.presumedPosition() + number);
             return senders.dropped()
                     .queuesWithout(reference)
                     .thenCompose(lacking -> senders.replaceEntries(publication, publication.original(), lacking));

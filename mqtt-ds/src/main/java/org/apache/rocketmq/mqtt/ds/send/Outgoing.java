@@ -65,12 +65,15 @@ final class Outgoing {
 
     /**
      * @param position in the commit log, see {@link Broker#positionOf}
+     * @param presumedPosition the same, but also known while the log is in doubt. It is then that in the log at the time of the
+     *     send. If that was the wrong log, the message only looks lost
      * @param queue null if a search found the message
      * @param queueOffset -1 if it is not known
      */
     record Stored(
             Broker broker,
             long position,
+            long presumedPosition,
             String topic,
             @Nullable QueueAddress queue,
             long queueOffset,
@@ -78,7 +81,7 @@ final class Outgoing {
 
         /** A message that a search found. */
         Stored(Broker broker, long position, String topic) {
-            this(broker, position, topic, null, -1, Recipients.UNKNOWN);
+            this(broker, position, position, topic, null, -1, Recipients.UNKNOWN);
         }
 
         /** Empty if the broker does not have the message any more. */
@@ -226,7 +229,7 @@ final class Outgoing {
         preferredBroker = broker;
     }
 
-    /** The message goes there while that broker has a master. To be called before it is added to its sender. */
+    /** The message waits until that broker takes it. To be called before it is added to its sender. */
     void insistOn(Broker broker) {
         preferredBroker = broker;
         insists = true;

@@ -60,8 +60,7 @@ record Pipeline(
         encoded.properties().putAll(spare.own());
         Publication.Send send = senders.prepare(sender, encoded, spare.queues(), null);
         send.outgoing()
-                .identify(Outgoing.Identity.of(
-                        spare.key(), StartPoint.EARLIEST.with(broker.name(), Math.max(0, spare.position()))));
+                .identify(Outgoing.Identity.of(spare.key(), StartPoint.EARLIEST.with(broker.name(), spare.position())));
         if (insists) {
             send.outgoing().insistOn(broker);
         }

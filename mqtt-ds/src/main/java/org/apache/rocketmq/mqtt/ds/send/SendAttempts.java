@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.ds.broker.SendResult;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.Again;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Recipients;
@@ -60,14 +61,15 @@ record SendAttempts(SenderKey key, SendContext context) {
         Broker only = message.onlyBroker();
         if (only == null) {
             Broker preferred = message.preferredBroker();
+            // The route may still lack a broker that has just returned. Sessions look for a lost message only there.
+            if (preferred != null && message.insists()) {
+                return context.layout().queueAt(queues, preferred, hash());
+            }
             // Notices for another gateway prefer a broker. If that broker cannot add them to the feed, they go where
             // any message would go. (SendAttemptsTest#leavesAPreferredBrokerThatTakesNoMessages)
             // (SendAttemptsTest#leavesAPreferredBrokerWithoutLightQueues)
             // (SendAttemptsTest#leavesAPreferredBrokerAtItsQuota)
-            QueueAddress there =
-                    preferred != null && (message.insists() ? preferred.hasMaster() : addsEntries(preferred))
-                            ? queues.queueAt(preferred, hash())
-                            : null;
+            QueueAddress there = preferred != null && addsEntries(preferred) ? queues.queueAt(preferred, hash()) : null;
             return there == null ? context.layout().home(queues, key.topic(), key.publisher(), hash()) : there;
         }
         // A bound message, such as a reference, cannot move to another broker. With RETRY it would wait for its broker
@@ -431,7 +433,7 @@ record SendAttempts(SenderKey key, SendContext context) {
     }
 
     /** @param properties without the feeds */
-    private record Sent(Map<String, String> properties, Recipients recipients) {}
+    private record Sent(Map<String, String> properties, Recipients recipients, CommitLogState log) {}
 
     private List<CompletionStage<Stored>> send(List<Outgoing> messages, QueueAddress home) {
         List<Sent> sent = new ArrayList<>(messages.size());
@@ -443,7 +445,7 @@ record SendAttempts(SenderKey key, SendContext context) {
             Recipients recipients = accepted.containsKey(MessageProperties.DISPATCH_LIST)
                     ? context.recipients().apply(each.queues(), home.broker())
                     : Recipients.UNKNOWN;
-            sent.add(new Sent(accepted, recipients));
+            sent.add(new Sent(accepted, recipients, home.broker().logState()));
             Set<String> feeds = context.placement().feedsOf(home.broker(), accepted, recipients.feeds());
             contents.add(new Content(DispatchLists.withFeeds(accepted, feeds), Payload.of(each.body)));
         }
@@ -503,6 +505,9 @@ record SendAttempts(SenderKey key, SendContext context) {
                         message.unanswered(home);
                         return retry("send to " + home + ": its slaves have not confirmed the message");
                     }
+                    if (response.result() == SendResult.STORED_NOT_FLUSHED) {
+                        home.broker().flushedLate();
+                    }
                     countIfElsewhere(home.broker());
                     context.rules().stored(message.properties, sent.properties());
                     context.log().stored(home.broker(), response);
@@ -513,6 +518,7 @@ record SendAttempts(SenderKey key, SendContext context) {
                     Stored stored = new Stored(
                             home.broker(),
                             response.position(),
+                            response.position() < 0 ? sent.log().positionOf(response.logOffset()) : response.position(),
                             home.topic(),
                             home,
                             response.queueOffset(),

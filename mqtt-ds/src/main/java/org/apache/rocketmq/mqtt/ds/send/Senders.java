@@ -110,12 +110,12 @@ record Senders(
      */
     Send prepareCopyOfBurst(Publication publication, @Nullable Once deduplication) {
         List<QueueName> queues = publication.original().queues();
-        return prepareCopy(
-                publication.message(),
-                queues,
-                List.of(),
-                deduplication,
-                publication.original().outgoing().permit);
+        Outgoing original = publication.original().outgoing();
+        Send copy = prepareCopy(publication.message(), queues, List.of(), deduplication, original.permit);
+        if (original.insists()) {
+            copy.outgoing().insistOn(Objects.requireNonNull(original.preferredBroker()));
+        }
+        return copy;
     }
 
     private Send prepareCopy(
@@ -199,17 +199,28 @@ record Senders(
         if (own != null && stored.broker().mayLoseConfirmed()) {
             String key = Objects.requireNonNull(
                     publication.original().outgoing().properties.get(MessageProperties.UNIQUE_KEY));
-            long position = place == ArrivalListener.UNKNOWN ? place : stored.position();
+
             spares.keep(
                     stored.broker(),
-                    new Spare(publication.message(), send.sender(), send.queues(), key, own, position, place));
+                    new Spare(
+                            publication.message(),
+                            send.sender(),
+                            send.queues(),
+                            key,
+                            own,
+                            stored.presumedPosition(),
+                            place));
         }
     }
 
     /** The same for a message of a burst that gets its entry elsewhere, or none. */
     void keepSpareWithoutEntry(Publication publication, Stored stored) {
         Send original = publication.original();
-        keepSpare(publication, new Send(original.sender(), original.outgoing(), List.of()), stored, stored.position());
+        keepSpare(
+                publication,
+                new Send(original.sender(), original.outgoing(), List.of()),
+                stored,
+                stored.presumedPosition());
     }
 
     DroppedEntries dropped() {
@@ -265,7 +276,7 @@ record Senders(
                     if (fault == null) {
                         // A message that a search has found may be of a burst: see BurstWriter.addToQueuesIfMissing.
                         if (!stored.wasFound() || !publication.mayBeInBurst(send)) {
-                            keepSpare(publication, send, stored, stored.position());
+                            keepSpare(publication, send, stored, stored.presumedPosition());
                         }
                         long position = isOfOtherSender(send, stored) ? ArrivalListener.UNKNOWN : stored.position();
                         if (!send.queues().isEmpty()) {

@@ -8,7 +8,6 @@ import org.apache.rocketmq.mqtt.common.model.FormerPlace;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
-import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 
 /**
  * What a gateway keeps of an acknowledged message, to store it again if its broker loses it.
@@ -16,7 +15,7 @@ import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
  * @param queues the light queues that got it; none if another spare has its entry
  * @param key the unique key of the message in its parent topic
  * @param own further properties, which only a copy for one client has
- * @param position in the log; {@link ArrivalListener#UNKNOWN} if the broker's log was in doubt
+ * @param position in the log
  * @param place the log position in its light queues. It is behind {@code position} for a message of a burst
  */
 record Spare(
@@ -36,7 +35,7 @@ record Spare(
 
     /** The message with the place that a broker has lost. Each log generation begins behind all earlier positions. */
     Message lostAt(Broker broker) {
-        if (queues.isEmpty() || position == ArrivalListener.UNKNOWN) {
+        if (queues.isEmpty()) {
             return message;
         }
         long next = broker.startOfGenerationAfter(place);
@@ -45,21 +44,15 @@ record Spare(
                         .toList());
     }
 
-    /** Gives lost messages their order. One without a place was stored when the failure had begun. */
+    /** Gives lost messages their order. */
     long firstPlace() {
-        long own = place == ArrivalListener.UNKNOWN ? Long.MAX_VALUE : place;
         return message.formerPlaces().isEmpty()
-                ? own
+                ? place
                 : message.formerPlaces().getFirst().position();
     }
 
     /** Whether the broker has kept the message, and lost only its entry. */
     boolean isKeptAt(Broker broker) {
-        return position != ArrivalListener.UNKNOWN && !broker.isOfEarlierGeneration(position);
-    }
-
-    /** For a spare without a position, which lies before this one. */
-    Spare before(long end) {
-        return new Spare(message, sender, queues, key, own, position, end - 1);
+        return !broker.isOfEarlierGeneration(position);
     }
 }

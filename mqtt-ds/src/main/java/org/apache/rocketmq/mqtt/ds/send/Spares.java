@@ -173,8 +173,10 @@ final class Spares {
                 askedNanos = now;
                 ask(broker);
             }
+            // Read first: an answer can free the last spares at any time, and the waits must end after that.
+            boolean goesOn = spares.bytes() > 0;
             endWaits();
-            if (spares.bytes() > 0) {
+            if (goesOn) {
                 scheduler.after(TURN_MILLIS, this::turn);
                 return;
             }

@@ -53,7 +53,7 @@ final class OneTimeNamesTest {
             "RecentArrivals.young",
             "RecentBursts.bursts",
             "RecentChanges.changes",
-            "BrokerSpares.placed", // for ten seconds, and within its limit
+            "BrokerSpares.spares", // for ten seconds, and within its limit
             "Shared.serials", // of PublishHistory, with the limit of its brokers
             "TopicActivity.topics",
             "TopicDirectory.missing",

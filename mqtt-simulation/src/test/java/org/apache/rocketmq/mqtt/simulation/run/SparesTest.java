@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One failure of a broker with RocketMQ's defaults loses no acknowledged message. The model flushes every five seconds. */
 final class SparesTest {
@@ -62,6 +63,19 @@ final class SparesTest {
         story.fault(11_200, 0, BrokerFault.POWER_LOSS, 3_000);
 
         assertThat(restoredIn(Flavour.V5, Replication.NONE)).isEqualTo(4);
+    }
+
+    /** The lookup of a topic misses the broker while it is down, and the other broker would take the message. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aLostMessageReturnsToItsOwnBrokerWhereSessionsLookForIt(int broker) {
+        story.set("refreshIntervalMs", "1000");
+        story.at(10_300, new Action.Leave(READER, Connection.End.SILENT, 40_000, 1));
+        story.at(10_500, publish(2, 1));
+        story.fault(11_200, broker, BrokerFault.POWER_LOSS, 20_000);
+        story.at(18_000, publish(1, 1));
+
+        assertThat(story.run(BrokerSetup.plain(Flavour.V5), 2, STRICT).counts()).containsKey("lost judged");
     }
 
     @Test
