@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.api.access.Token;
 import org.apache.rocketmq.mqtt.api.access.Tokens;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.auth.Users;
@@ -31,8 +32,6 @@ import org.springframework.util.FileSystemUtils;
  * is the usual reason for a restore, so data that cannot be read is reported, and stops nothing. For one thread.
  */
 final class RemovalsAtRestore {
-
-    private static final int NAMES_SHOWN = 20;
 
     private final List<Removal> removals = new ArrayList<>();
     private final List<String> report;
@@ -146,9 +145,7 @@ final class RemovalsAtRestore {
 
     private void tell(List<String> names) {
         if (!names.isEmpty()) {
-            report.add("removed since the backup, and again at the first start: "
-                    + String.join(", ", names.subList(0, Math.min(names.size(), NAMES_SHOWN)))
-                    + (names.size() > NAMES_SHOWN ? ", and " + (names.size() - NAMES_SHOWN) + " more" : ""));
+            report.add("removed since the backup, and again at the first start: " + PlainText.listOf(names));
         }
     }
 

@@ -60,11 +60,14 @@ public final class CheckMain {
         if (!checkMembers(settings, out)) {
             return CONFIGURATION;
         }
-        boolean hasOwnFiles = isIn(home, configuration);
-        Optional<StoredSite> earlier = printUpgradeSteps(settings, hasOwnFiles, out);
-        if (!hasValidRules
-                || earlier.filter(site -> new UpgradeSteps(settings, site, hasOwnFiles).stopsTheStart())
-                        .isPresent()) {
+        Optional<StoredSite> earlier = readEarlierSite(settings, out);
+        boolean stopsTheStart = false;
+        if (earlier.isPresent()) {
+            UpgradeSteps upgrade = new UpgradeSteps(settings, earlier.get(), isIn(home, configuration));
+            printUpgrade(earlier.get(), upgrade.steps(), out);
+            stopsTheStart = upgrade.stopsTheStart();
+        }
+        if (!hasValidRules || stopsTheStart) {
             return CONFIGURATION;
         }
         printSharing(settings, earlier.map(StoredSite::rules), out);
@@ -99,22 +102,21 @@ public final class CheckMain {
         return true;
     }
 
+    private static void printUpgrade(StoredSite site, List<String> steps, PrintStream out) {
+        String release = site.format() == DataFormat.WITH_FORMAT_6 ? " (release 2.2.0)" : "";
+        out.println("upgrade from format " + site.format() + release + ": "
+                + (steps.isEmpty() ? "no step of CHANGELOG.md concerns" : "these steps of CHANGELOG.md concern")
+                + " the settings and the metadata of this site");
+        steps.forEach(step -> out.println("  - " + step));
+        out.println(ProgramSteps.HEADING);
+        ProgramSteps.ALL.forEach(step -> out.println("  * " + step));
+        out.println();
+    }
+
     /** Returns the site if its metadata has shown that it needs an upgrade. */
-    private static Optional<StoredSite> printUpgradeSteps(Settings settings, boolean hasOwnFiles, PrintStream out) {
+    private static Optional<StoredSite> readEarlierSite(Settings settings, PrintStream out) {
         try {
-            Optional<StoredSite> stored = StoredSite.read(settings.metadata(), Host.system());
-            stored.ifPresent(site -> {
-                List<String> steps = new UpgradeSteps(settings, site, hasOwnFiles).steps();
-                String release = site.format() == DataFormat.WITH_FORMAT_6 ? " (release 2.2.0)" : "";
-                out.println("upgrade from format " + site.format() + release + ": "
-                        + (steps.isEmpty() ? "no step of CHANGELOG.md concerns" : "these steps of CHANGELOG.md concern")
-                        + " the settings and the metadata of this site");
-                steps.forEach(step -> out.println("  - " + step));
-                out.println(ProgramSteps.HEADING);
-                ProgramSteps.ALL.forEach(step -> out.println("  * " + step));
-                out.println();
-            });
-            return stored;
+            return StoredSite.read(settings.metadata(), Host.system());
         } catch (IOException | GatewayException e) {
             out.println("upgrade: the steps for this site are not known, because its metadata cannot be read: "
                     + e.getMessage() + " (expected: running members; otherwise read CHANGELOG.md)");

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
-import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
 import org.apache.rocketmq.mqtt.common.internal.access.RuleText;
@@ -32,8 +31,6 @@ import org.apache.rocketmq.mqtt.meta.state.DataFormat;
  */
 record StoredRules(Map<Tenant, String> byTenant, boolean areNew) {
     static final StoredRules NONE = new StoredRules(Map.of(Tenant.DEFAULT, ""), false);
-
-    private static final int MAX_NAMED = 20;
 
     /** @param format that the members can read */
     static StoredRules in(StoredSite.Metadata metadata, int format) throws IOException {
@@ -80,7 +77,7 @@ record StoredRules(Map<Tenant, String> byTenant, boolean areNew) {
         if (!writtenOut.isEmpty()) {
             steps.add(
                     "the stored rules of these tenants keep their effect by a new last rule, such as allow both: "
-                            + namesOf(writtenOut)
+                            + PlainText.listOf(writtenOut)
                             + ". So their users still share the topics that no rule denies. To keep users"
                             + " apart, end such a list with deny both. If a script saves one again, add its last rule to the file");
         }
@@ -92,11 +89,6 @@ record StoredRules(Map<Tenant, String> byTenant, boolean areNew) {
                         + PlainText.of(login, '?') + ", and so concerns no user. Write it for the name after the colon,"
                         + " within that tenant; until then, the list cannot be saved again")));
         return List.copyOf(steps);
-    }
-
-    private static String namesOf(List<Tenant> tenants) {
-        return tenants.stream().limit(MAX_NAMED).map(Tenant::toString).collect(Collectors.joining(", "))
-                + (tenants.size() > MAX_NAMED ? " and " + (tenants.size() - MAX_NAMED) + " more" : "");
     }
 
     /** The step of the upgrade for the scripts of a site with tenants. */
@@ -129,7 +121,7 @@ record StoredRules(Map<Tenant, String> byTenant, boolean areNew) {
         if (open.isEmpty()) {
             return Optional.empty();
         }
-        String where = byTenant.size() == 1 ? "" : " in these tenants: " + namesOf(open);
+        String where = byTenant.size() == 1 ? "" : " in these tenants: " + PlainText.listOf(open);
         return Optional.of("clients log in, but there are no rules" + where + ". So all users share all topics, unless"
                 + " their logins carry rules. To keep them apart, see docs/guides/authorization.md");
     }

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.ds.check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.apache.rocketmq.mqtt.ds.StoreSettings;
 import org.apache.rocketmq.mqtt.ds.broker.topology.FirstTopicsKey;
 import org.apache.rocketmq.mqtt.ds.capability.AccessRights;
@@ -16,7 +16,6 @@ import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
 final class TopicAdvice {
 
     private static final String OTHERS = "topics of other applications";
-    private static final int MOST_NAMED = 20;
 
     private TopicAdvice() {}
 
@@ -41,7 +40,7 @@ final class TopicAdvice {
                 .sorted()
                 .toList();
         if (!opened.isEmpty()) {
-            rows.add(Row.passed("open, since " + FirstTopicsKey.KEY + " lists them", namesOf(opened)));
+            rows.add(Row.passed("open, since " + FirstTopicsKey.KEY + " lists them", PlainText.listOf(opened)));
         }
         List<String> unlisted = existing.stream()
                 .filter(topic -> ParentTopics.isUsable(topic)
@@ -51,18 +50,13 @@ final class TopicAdvice {
                 .sorted()
                 .toList();
         if (!unlisted.isEmpty()) {
-            String names = namesOf(unlisted);
+            String names = PlainText.listOf(unlisted);
             rows.add(
                     access.others() == TopicAccess.Others.OPEN
                             ? Row.warning("open, although not listed", names)
                             : Row.passed("closed, unless a gateway created them", names));
         }
         return rows;
-    }
-
-    private static String namesOf(List<String> topics) {
-        return topics.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
-                + (topics.size() > MOST_NAMED ? " and " + (topics.size() - MOST_NAMED) + " more" : "");
     }
 
     static Row others(TopicAccess access) {

@@ -4,12 +4,22 @@ package org.apache.rocketmq.mqtt.common.internal.codec;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Makes users' text safe for logs and terminals. */
 public final class PlainText {
 
+    private static final int MOST_LISTED = 20;
+
     private PlainText() {}
+
+    /** The first of some names, and the number of the others. */
+    public static String listOf(List<?> names) {
+        return names.stream().limit(MOST_LISTED).map(Object::toString).collect(Collectors.joining(", "))
+                + (names.size() > MOST_LISTED ? " and " + (names.size() - MOST_LISTED) + " more" : "");
+    }
 
     /** Replaces each character that controls a terminal, breaks the line, changes the direction or is invisible. */
     public static String of(String text, char replacement) {
