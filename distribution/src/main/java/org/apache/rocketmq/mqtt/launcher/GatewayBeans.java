@@ -73,7 +73,6 @@ import org.apache.rocketmq.mqtt.cs.net.ClientLoops;
 import org.apache.rocketmq.mqtt.cs.net.LoopCpuTime;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
 import org.apache.rocketmq.mqtt.ds.DataServer;
-import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.event.FigureSource;
 import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
@@ -323,6 +322,9 @@ class GatewayBeans {
         server.openReceipts(
                 metadata.timetable(ReceiptDesk.TIMETABLE), settings.devices().receipts());
         server.serveTenants(tenants);
+        if (settings.acceptsAnyVersion()) {
+            server.acceptAnyVersion();
+        }
         server.limitBacklogs(settings.devices().backlogs());
         server.eventLoops().use(clientLoops.group(), clientLoops.network()::newSocket);
         Launch.step(
@@ -333,13 +335,10 @@ class GatewayBeans {
             server.start(settings.nameServerTimeout());
         } catch (GatewayException e) {
             server.close(); // Spring closes only beans that were returned
+            if (e.category() == GatewayException.Category.REFUSED) {
+                throw new ConfigurationException(String.valueOf(e.getMessage()));
+            }
             throw StartException.withoutRocketMq(settings.nameServerSetting(), e);
-        }
-        Optional<Finding> losing =
-                server.findings().stream().filter(Finding::isOfLosingRelease).findFirst();
-        if (losing.isPresent() && !settings.acceptsAnyVersion()) {
-            server.close();
-            throw new ConfigurationException(losing.get().text());
         }
         return server;
     }

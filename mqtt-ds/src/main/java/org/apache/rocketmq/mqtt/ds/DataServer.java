@@ -151,6 +151,7 @@ public final class DataServer implements AutoCloseable {
     private final ArrivalExchange arrivals;
     private final MissedMessageSweep sweep;
     private volatile String startProblem = ""; // why the current step of the start is not done
+    private boolean acceptsAnyVersion;
     private @Nullable RepeatingTask refreshing;
     private @Nullable RepeatingTask readingFirstTopics;
     private @Nullable ReceiptDesk receipts;
@@ -386,7 +387,16 @@ public final class DataServer implements AutoCloseable {
         arrivals.onArrival(queue, broker, position, content, source);
     }
 
-    /** Waits up to {@code patience} for a name server that lists a broker, or throws a FATAL exception. */
+    /** Lets the gateway start beside a release of RocketMQ that loses messages. To be called before the start. */
+    public void acceptAnyVersion() {
+        acceptsAnyVersion = true;
+    }
+
+    /**
+     * Waits up to {@code patience} for a name server that lists a broker.
+     *
+     * @throws GatewayException REFUSED beside a release of RocketMQ that loses messages; otherwise FATAL
+     */
     public void start(Duration patience) {
 
         long refreshMillis = settings.refreshInterval().toMillis();
@@ -397,6 +407,7 @@ public final class DataServer implements AutoCloseable {
                     .thenCompose(known -> cluster.start(refreshMillis));
             host.await(started.acceptEither(cluster.whenReached(), either -> {}), patience);
             host.await(started, Cluster.REGISTRATION_WAIT.plus(START_TIMEOUT));
+            refuseLosingReleases();
             followFirstTopics(refreshMillis);
             host.await(
                     Stages.all(settings.ownTopics().stream()
@@ -438,6 +449,15 @@ public final class DataServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new GatewayException(Category.FATAL, "interrupted while connecting to " + settings.nameServers(), e);
+        }
+    }
+
+    /** Before the gateway creates a topic, or takes over work of other gateways. */
+    private void refuseLosingReleases() {
+        for (Finding finding : cluster.findings()) {
+            if (finding.isOfLosingRelease() && !acceptsAnyVersion) {
+                throw new GatewayException(Category.REFUSED, finding.text());
+            }
         }
     }
 
