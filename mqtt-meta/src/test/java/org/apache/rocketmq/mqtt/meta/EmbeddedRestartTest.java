@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta;
 
+import org.apache.rocketmq.mqtt.common.internal.topic.RestoredKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
@@ -119,7 +120,7 @@ final class EmbeddedRestartTest {
         }
         try (Embedded embedded = Embedded.start(after)) {
             Claimed resumed = claim(embedded);
-            assertThat(resumed.state().received()).containsOnlyKeys(1);
+            assertThat(resumed.state().received()).containsOnlyKeys(1).containsValue(RestoredKeys.mark("1-0"));
             assertThat(resumed.claim().epoch()).isGreaterThan(lostEpoch);
             done(embedded.metadata.sessions().write(resumed.claim(), List.of(new SessionChange.Received(3, "2-0-"))));
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.common.internal.topic.RestoredKeys;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubRel;
 import static org.apache.rocketmq.mqtt.cs.Bytes.publish;
 import static org.apache.rocketmq.mqtt.cs.Bytes.publishAgain;
@@ -203,6 +204,25 @@ final class ReservedPacketIdTest {
 
         assertThat(device.received()).containsExactly("CONNACK 0 present", "PUBREC 3");
         assertThat(stored()).containsExactly("m", payload);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"m, true, 1", "m, false, 2", "new, true, 2"})
+    void afterARestoreARepeatNeedsDupAndTheSameContent(String payload, boolean dup, int messages) {
+        device.send(CONNECT, publish("a", "m", 2, 9));
+        SessionChange restored = new SessionChange.Received(
+                9, RestoredKeys.mark(fakes.metadata.state(DEVICE).received().get(9)));
+        crash();
+        fakes.metadata
+                .claim(DEVICE, false, null)
+                .thenCompose(claimed -> fakes.metadata.release(claimed.claim(), List.of(restored)))
+                .toCompletableFuture()
+                .join();
+
+        device.send(CONNECT, dup ? publishAgain("a", payload, 2, 9) : publish("a", payload, 2, 9));
+
+        assertThat(device.received()).containsExactly("CONNACK 0 present", "PUBREC 9");
+        assertThat(stored()).hasSize(messages).endsWith(payload);
     }
 
     @Test

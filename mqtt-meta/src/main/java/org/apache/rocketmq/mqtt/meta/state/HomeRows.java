@@ -113,7 +113,7 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
         if (stored.hasParts() || heldBytes(stored.state()) > MAX_HELD_BYTES) {
             return null;
         }
-        SessionState state = sessions.withoutOutdatedReservations(client, row, stored.state());
+        SessionState state = sessions.afterRestore(client, row, stored.state());
         return transaction.head.elsewhere(new AbsentSession(
                 row.epoch(), row.firstEpoch(), absentMillis, row.expirySeconds(), row.holder(), state));
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
+import org.apache.rocketmq.mqtt.common.internal.topic.RestoredKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -89,7 +90,7 @@ record SessionRows(
         long parts = 0;
         if (before != null && isResumed) {
             SessionRow stored = states.resume(client, command.positions(), knowsSentAhead);
-            state = withoutOutdatedReservations(client, before, stored.state());
+            state = afterRestore(client, before, stored.state());
             parts = stored.parts();
         } else {
             if (before != null) {
@@ -133,15 +134,23 @@ record SessionRows(
         return result;
     }
 
-    /** A key that was reserved in a backup may have been used since. A new message would count as a repeat of that one. */
-    SessionState withoutOutdatedReservations(ClientId client, ClaimRow before, SessionState state) {
+    /**
+     * A client may have used the packet ids of a backup since, and a new message would count as a repeat. So reserved keys
+     * are dropped, and the others get the mark of {@link RestoredKeys}. Sessions of groups and queues keep notes there.
+     */
+    SessionState afterRestore(ClientId client, ClaimRow before, SessionState state) {
         if (state.received().isEmpty() || !transaction.isFromBackup(before.epoch())) {
             return state;
         }
-        List<SessionChange> changes = state.received().entrySet().stream()
-                .filter(each -> ReservedKeys.isReserved(each.getValue()))
-                .<SessionChange>map(each -> new SessionChange.Forgotten(each.getKey()))
-                .toList();
+        boolean marks = transaction.head.uses(Feature.FORMAT_7) && !client.value().startsWith(TopicFilter.SHARED);
+        List<SessionChange> changes = new ArrayList<>();
+        state.received().forEach((packetId, key) -> {
+            if (ReservedKeys.isReserved(key)) {
+                changes.add(new SessionChange.Forgotten(packetId));
+            } else if (marks) {
+                changes.add(new SessionChange.Received(packetId, RestoredKeys.mark(key)));
+            }
+        });
         states.change(client, changes);
         return state.after(changes);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session.publish;
 
+import org.apache.rocketmq.mqtt.common.internal.topic.RestoredKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Collections;
@@ -115,7 +116,7 @@ final class ReceivedPacketIds {
         String earlierKey = earlierUnreleased.remove(packetId);
         // The client repeats a message of an earlier connection. With the same key, the store finds the first copy.
         if (earlierKey != null && !isAnotherMessage(earlierKey, publish)) {
-            return new Received(completeKey(earlierKey, publish), false, null);
+            return new Received(completeKey(RestoredKeys.unmarked(earlierKey), publish), false, null);
         }
         Reservation reserved = takeReservation(packetId);
         if (reserved != null) {
@@ -136,10 +137,14 @@ final class ReceivedPacketIds {
      *
      * <p>Some clients never set DUP, so the content must differ too. Reserved keys, and keys in old stored sessions, have
      * no checksum to compare. See {@code ReservedPacketIdTest#aMessageWithDupOrTheSameContentIsARepeat_MQTT_4_3_3_2}.
+     *
+     * <p>After a restore, the client may have finished the message long ago. Then each of the two signs is enough, because a
+     * second copy is better than a loss. See {@code ReservedPacketIdTest#afterARestoreARepeatNeedsDupAndTheSameContent}.
      */
     private static boolean isAnotherMessage(String earlierKey, Publish publish) {
-        Matcher parts = KEY_WITH_CHECKSUM.matcher(earlierKey);
-        return !publish.dup() && parts.matches() && !parts.group(1).equals(checksumOf(publish));
+        Matcher parts = KEY_WITH_CHECKSUM.matcher(RestoredKeys.unmarked(earlierKey));
+        boolean hasOtherContent = parts.matches() && !parts.group(1).equals(checksumOf(publish));
+        return RestoredKeys.isMarked(earlierKey) ? !publish.dup() || hasOtherContent : !publish.dup() && hasOtherContent;
     }
 
     private String newKey() {
