@@ -73,6 +73,7 @@ import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.broker.TrialSends;
 import org.apache.rocketmq.mqtt.ds.broker.topology.FirstTopicsKey;
 import org.apache.rocketmq.mqtt.ds.bucket.Boundaries;
+import org.apache.rocketmq.mqtt.ds.bucket.BucketSearch;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.QueuePlacement;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
@@ -134,6 +135,7 @@ public final class DataServer implements AutoCloseable {
     private final TopicDirectory topics;
     private final BrokerHealth health;
     private final BucketUse buckets;
+    private final BucketSearch bucketSearch;
     private final Boundaries boundaries;
     private final QueueInspector inspector;
     private final LightQueueDispatcher dispatcher;
@@ -229,8 +231,15 @@ public final class DataServer implements AutoCloseable {
         queues = new QueueDirectory(routes, settings.hasPrivateP2p(), this::isUpgraded);
         RecentBursts bursts = new RecentBursts();
         boundaries = new Boundaries(
-                cluster, bookmarks, gateways.nodes().self(), routes, this::mayAnnounceBoundary, scheduler);
+                cluster,
+                bookmarks,
+                gateways.nodes().self(),
+                routes,
+                this::mayAnnounceBoundary,
+                this::isUpgraded,
+                scheduler);
         buckets = new BucketUse(bookmarks, gateways.nodes().self(), routes, boundaries, scheduler);
+        bucketSearch = new BucketSearch(cluster, buckets, bookmarks, settings.dispatchTopic(), scheduler);
         inspector = new QueueInspector(cluster, buckets, new QueueScanner(cluster, buckets));
         QueuePlacement placement = new QueuePlacement(
                 cluster::lightQueueRoom,
@@ -409,6 +418,7 @@ public final class DataServer implements AutoCloseable {
             host.await(started, Cluster.REGISTRATION_WAIT.plus(START_TIMEOUT));
             refuseLosingReleases();
             followFirstTopics(refreshMillis);
+            host.join(bucketSearch.start());
             host.await(
                     Stages.all(settings.ownTopics().stream()
                             .map(this::findOrCreate)
@@ -759,6 +769,7 @@ public final class DataServer implements AutoCloseable {
         }
         layout.close();
         buckets.close();
+        bucketSearch.close();
         sweep.close();
         subscribedQueues.close();
         if (routeRequests != null) {

@@ -98,6 +98,20 @@ final class BucketsTest {
     }
 
     @Test
+    void aGatewayWithNewMetadataAndAmpleRoomReadsTheBuckets() throws Exception {
+        try (Subscriber live = b.subscribe(first);
+                TestGateways others = new TestGateways()) {
+            StartPoint before = done(b.server.queues().startPoint(new TopicFilter(first)));
+            done(publish(a, first, "1"));
+            awaitPayloads(live, List.of("1"));
+
+            try (Subscriber late = Subscriber.resuming(new TopicFilter(first), before, others.start("new").server)) {
+                awaitPayloads(late, List.of("1"));
+            }
+        }
+    }
+
+    @Test
     void countsAFewWaitingMessagesBehindManyOfNeighbours() throws Exception {
         List<Subscriber> devices = new ArrayList<>();
         try {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -11,12 +13,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.store.RetainedOrder;
+import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -27,8 +32,14 @@ import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.inspect.QueueInspector;
 import org.apache.rocketmq.mqtt.ds.internal.Gateways;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
+import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 
 /**
  * Data servers of several gateway nodes on the broker of the test JVM. Connections, routes and metadata are in memory.
@@ -168,9 +179,36 @@ final class TestGateways implements AutoCloseable {
         return metadata;
     }
 
+    /** The gateways of later tests would find the buckets at the shared broker, and read them. */
+    private static void deleteBuckets(Gateway gateway) {
+        Cluster brokers = ((QueueInspector) gateway.server.inspector()).cluster();
+        Broker broker = brokers.brokers().iterator().next();
+        List<String> names = IntStream.range(0, LmqNames.BUCKETS)
+                .mapToObj(LmqNames::bucketAt)
+                .toList();
+        List<Long> ends = Host.system()
+                .join(Stages.results(names.stream()
+                        .map(name -> brokers.calls().endIfExists(QueueAddress.ofLightQueue(broker, name)))
+                        .toList()));
+        DefaultMQAdminExt admin = SdkClients.admin();
+        assertThatNoException().isThrownBy(() -> {
+            SdkClients.start(admin, SharedRocketMq.get().namesrvAddr());
+            for (int i = 0; i < names.size(); i++) {
+                if (ends.get(i) > 0) {
+                    admin.deleteTopicInBroker(Set.of(broker.address()), names.get(i));
+                }
+            }
+        });
+        SdkClients.inBackground(admin::shutdown);
+    }
+
     /** Closes all nodes at the same time, since each may wait for its brokers. */
     @Override
     public void close() {
+        gateways.values().stream()
+                .filter(each -> each.meters.count("mqtt_store_bucket_entries") > 0)
+                .findFirst()
+                .ifPresent(TestGateways::deleteBuckets);
         CompletableFuture<?>[] closing = gateways.values().stream()
                 .map(each -> CompletableFuture.runAsync(each::end, Thread::startVirtualThread))
                 .toArray(CompletableFuture<?>[]::new);

@@ -10,6 +10,9 @@ import java.util.concurrent.CompletionStage;
  */
 public interface Bookmarks {
 
+    /** Cannot be set, and is loaded only by its whole name. It grows with each restore, and is missing before the first. */
+    String RESTORE = "restore";
+
     CompletionStage<Map<String, Long>> load(String prefix);
 
     /**

@@ -288,6 +288,16 @@ public final class Cluster implements AutoCloseable {
         budgets.onRequest(queue);
     }
 
+    /** The broker has needed buckets, so it has had more light queues than the metadata has counted. */
+    public void onBucketsFound(Broker broker) {
+        budgets.assumeScarceRoom(broker);
+    }
+
+    /** The {@link Bookmarks#RESTORE} at the start; 0 if there was none. */
+    public long restore() {
+        return store.restore();
+    }
+
     /** The {@link NameBudget} that applies now; 0 for none. */
     public int nameBudget() {
         return nameBudget.names();

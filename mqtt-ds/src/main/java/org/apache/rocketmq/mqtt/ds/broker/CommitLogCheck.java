@@ -182,6 +182,7 @@ final class CommitLogCheck {
                 known,
                 broker.doubts.mastersSince(known.term()),
                 trustsMark,
+                store.isFromBackup(broker.name()),
                 calls.host().millis());
         if (bootMillis == 0) {
             return CompletableFuture.completedStage(new Result(MasterTerm.UNKNOWN, OptionalLong.empty()));

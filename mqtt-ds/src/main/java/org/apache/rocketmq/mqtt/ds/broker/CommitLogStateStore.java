@@ -35,7 +35,9 @@ final class CommitLogStateStore {
     private final Map<String, CommitLogState> stored = new ConcurrentHashMap<>(); // as last read or written
     private final Set<String> removed = ConcurrentHashMap.newKeySet(); // as loaded or last written by this node
     private final Map<String, Long> lastMarks = new ConcurrentHashMap<>(); // as loaded, until the broker answers
+    private final Set<String> fromBackup = ConcurrentHashMap.newKeySet(); // as last read or written
     private volatile boolean hadEarlierRun;
+    private volatile long restore; // see Bookmarks.RESTORE; 0 if there was none
 
     CommitLogStateStore(Bookmarks bookmarks) {
         this.bookmarks = bookmarks;
@@ -43,7 +45,13 @@ final class CommitLogStateStore {
 
     /** To be completed before the first request to a broker. */
     CompletionStage<Void> load() {
-        return read(PREFIX).thenAccept(found -> {
+        CompletionStage<Map<String, Long>> states = bookmarks
+                .load(Bookmarks.RESTORE)
+                .thenCompose(found -> {
+                    restore = found.getOrDefault(Bookmarks.RESTORE, 0L);
+                    return read(PREFIX);
+                });
+        return states.thenAccept(found -> {
             hadEarlierRun = !stored.isEmpty();
             for (String name : stored.keySet()) {
                 CommitLogBookmarks keys = new CommitLogBookmarks(name);
@@ -61,7 +69,13 @@ final class CommitLogStateStore {
     private CompletionStage<Map<String, Long>> read(String prefix) {
         return bookmarks.load(prefix).thenApply(found -> {
             for (String name : CommitLogBookmarks.brokersIn(found)) {
-                CommitLogState state = new CommitLogBookmarks(name).read(found);
+                CommitLogBookmarks keys = new CommitLogBookmarks(name);
+                if (found.getOrDefault(keys.restoreKey(), 0L) < restore) {
+                    fromBackup.add(name);
+                } else {
+                    fromBackup.remove(name);
+                }
+                CommitLogState state = keys.read(found);
                 if (state != null) {
                     stored.merge(name, state, (known, read) -> read.generation() < known.generation() ? known : read);
                 }
@@ -73,6 +87,15 @@ final class CommitLogStateStore {
     /** Whether a gateway stopped in order at this mark. After a crash, sessions may have read beyond the stored one. */
     boolean isLastMark(String broker, long mark) {
         return Long.valueOf(mark).equals(lastMarks.get(broker));
+    }
+
+    long restore() {
+        return restore;
+    }
+
+    /** Whether the stored state is that of a backup, so that it may lack any number of masters. */
+    boolean isFromBackup(String broker) {
+        return fromBackup.contains(broker);
     }
 
     boolean hadEarlierRun() {
@@ -204,13 +227,16 @@ final class CommitLogStateStore {
         CommitLogState before = stored.get(name);
         boolean isNewGeneration = before == null || before.generation() != state.generation();
         CommitLogBookmarks keys = new CommitLogBookmarks(name);
-        return bookmarks
-                .saveIf(keys.expected(before), keys.write(state, isNewGeneration))
-                .thenApply(done -> {
-                    if (done) {
-                        stored.put(name, state);
-                    }
-                    return done;
-                });
+        Map<String, Long> changes = keys.write(state, isNewGeneration);
+        if (restore > 0) {
+            changes.put(keys.restoreKey(), restore);
+        }
+        return bookmarks.saveIf(keys.expected(before), changes).thenApply(done -> {
+            if (done) {
+                stored.put(name, state);
+                fromBackup.remove(name);
+            }
+            return done;
+        });
     }
 }

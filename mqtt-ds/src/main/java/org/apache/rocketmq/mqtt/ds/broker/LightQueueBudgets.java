@@ -130,6 +130,13 @@ final class LightQueueBudgets {
         isListing.set(false);
     }
 
+    /** Raises the census to where buckets begin, unless the broker tells its count. All gateways add the same names. */
+    void assumeScarceRoom(Broker broker) {
+        for (int i = 0; needsCensus(broker) && LightQueueRoom.of(freeAt(broker)) == LightQueueRoom.AMPLE; i++) {
+            onUse("uncounted-" + i);
+        }
+    }
+
     void onUse(String queue) {
         if (census.add(queue)) {
             hasNews = true;

@@ -60,13 +60,26 @@ public final class Markers {
         return GatewayException.plainText(fault).contains(REFUSAL);
     }
 
+    /** Stores a marker with content for its readers. Fails with RETRY. */
+    public CompletionStage<Void> store(Broker broker, byte[] body) {
+        return store(broker.address(), body).thenAccept(stored -> {
+            if (!isStored(stored)) {
+                throw new GatewayException(Category.RETRY, broker + REFUSAL + stored.getRemark());
+            }
+        });
+    }
+
     CompletionStage<RemotingCommand> store(String master) {
+        return store(master, BODY);
+    }
+
+    private CompletionStage<RemotingCommand> store(String master, byte[] body) {
         Map<String, String> properties = RequestHeaders.trialProperties(connections.keys.next());
         return connections.sends.call(
                 master,
                 RequestCode.SEND_MESSAGE_V2,
                 RequestHeaders.send(queue, 0, 1, properties, connections.host.millis()),
-                BODY,
+                body,
                 BrokerCalls.HELD_PULL_GRACE_MILLIS); // a master may wait five seconds for its slaves
     }
 

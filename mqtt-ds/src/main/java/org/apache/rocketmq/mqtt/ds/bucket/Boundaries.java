@@ -31,8 +31,10 @@ public final class Boundaries implements BucketUse.Follower {
             String node,
             RouteCopy runs,
             BooleanSupplier mayAnnounce,
+            BooleanSupplier isUpgraded,
             Scheduler scheduler) {
-        this.context = new BoundaryAgreement.Context(cluster, bookmarks, node, runs, mayAnnounce, scheduler);
+        this.context =
+                new BoundaryAgreement.Context(cluster, bookmarks, node, runs, mayAnnounce, isUpgraded, scheduler);
     }
 
     private BoundaryAgreement of(Broker broker) {

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.bucket;
 
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -16,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.SharedRequest;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -35,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * BucketReaders} then ends its sends and leaves the list, or loses its lease. Then any gateway stores markers, and replaces
  * the announcement by a log position behind the first of them. So a gateway that is listed, or that finds no marker, knows
  * that there is no boundary yet. An announcement is withdrawn if the broker takes no markers, and is repeated when it does.
- * Thread-safe.
+ * Before all that, a gateway looks for {@link BoundaryRecords}, and takes over the boundary that they show. Thread-safe.
  */
 final class BoundaryAgreement {
 
@@ -58,10 +60,17 @@ final class BoundaryAgreement {
     private final String bookmarkOfBuckets;
     private final String bookmarkOfBudget; // exists once any gateway has had one
     private final String bookmarkOfWithdrawals; // counts them, which tells announcements apart
+    private final String bookmarkOfName; // see Boundary.namedAfter; missing if that is the position
     private final BucketReaders listed;
+    private final BoundaryRecords records;
     private final AtomicBoolean isWorking = new AtomicBoolean();
     private final Executor owner; // runs the checks
     private final SharedRequest<Void> checks = new SharedRequest<>(this::check);
+    private final SharedRequest<Void> searches = new SharedRequest<>(this::search);
+
+    /** Whether the broker has shown that it has no record of a boundary. */
+    private volatile boolean isSearched;
+
     private volatile boolean hasLeft;
     private volatile long leftNanos;
 
@@ -80,6 +89,7 @@ final class BoundaryAgreement {
             String node,
             RouteCopy runs,
             BooleanSupplier mayAnnounce,
+            BooleanSupplier isUpgraded,
             Scheduler scheduler) {}
 
     BoundaryAgreement(Broker broker, Context context) {
@@ -91,6 +101,8 @@ final class BoundaryAgreement {
         this.bookmarkOfBuckets = bookmark + "/buckets";
         this.bookmarkOfBudget = bookmark + "/budget";
         this.bookmarkOfWithdrawals = bookmark + "/withdrawals";
+        this.bookmarkOfName = bookmark + "/name";
+        this.records = new BoundaryRecords(broker, calls);
         this.isExpected = context.cluster.nameBudget() > 0;
         this.listed = new BucketReaders(context.bookmarks, bookmark, context.node, context.runs);
         this.owner = task -> context.scheduler.after(0, task);
@@ -98,7 +110,9 @@ final class BoundaryAgreement {
     }
 
     boolean needsPolls() {
-        return broker.mayGetBoundary() || (broker.boundary() != null && !state.areEarlierMessagesDeleted());
+        return broker.mayGetBoundary()
+                || records.isDue()
+                || (broker.boundary() != null && !state.areEarlierMessagesDeleted());
     }
 
     /** Whether messages wait for the next poll. */
@@ -118,7 +132,10 @@ final class BoundaryAgreement {
             if (!broker.isOfLaterGeneration(value)) {
                 broker.sawMessageAt(value); // new sessions start behind it
             }
-            state.set(new Boundary(value, Math.toIntExact(Objects.requireNonNull(loaded.get(bookmarkOfBuckets)))));
+            state.set(new Boundary(
+                    value,
+                    Math.toIntExact(Objects.requireNonNull(loaded.get(bookmarkOfBuckets))),
+                    loaded.getOrDefault(bookmarkOfName, value)));
         }
     }
 
@@ -131,16 +148,94 @@ final class BoundaryAgreement {
             }
             learn(loaded);
             loadedGeneration = generation;
-            if (broker.boundary() != null) {
-                checkExpiry();
+            Boundary boundary = broker.boundary();
+            if (boundary != null) {
+                if (records.isDue()) {
+                    work(() -> records.store(boundary));
+                } else {
+                    checkExpiry();
+                }
                 return listed.leave(loaded).thenAccept(isEmpty -> {});
+            }
+            if (!isSearched && (broker.mayGetBoundary() || loaded.containsKey(bookmark))) {
+                // The poll does not wait for the broker, because the other brokers share it.
+                CompletionStage<Void> _ = adoptRecorded().whenComplete((done, fault) -> {
+                    if (fault != null) {
+                        LOG.debug("broker={} may have the record of a boundary: {}", broker, fault.toString());
+                    }
+                });
             }
             return loaded.containsKey(bookmark) ? onAnnounced(loaded) : onUnannounced(loaded);
         });
     }
 
+    /** Completes when the broker has no record, or its boundary is known. Fails with RETRY. */
+    private CompletionStage<Void> adoptRecorded() {
+        return isSearched || broker.boundary() != null
+                ? CompletableFuture.completedStage(null)
+                : Stages.start(searches::send, owner);
+    }
+
+    private CompletionStage<Void> search() {
+        long generation = broker.logGeneration();
+        return Stages.invoke(records::find)
+                .thenCompose(found -> {
+                    isSearched = found.isEmpty();
+                    return found.isEmpty()
+                            ? CompletableFuture.<Void>completedStage(null)
+                            : adopt(found.get(), generation);
+                })
+                .whenCompleteAsync((done, fault) -> {}, owner);
+    }
+
+    private CompletionStage<Void> adopt(Boundary found, long generation) {
+        return context.bookmarks
+                .load(bookmark)
+                .thenCompose(loaded -> {
+                    long before = loaded.getOrDefault(bookmark, BucketUse.NONE);
+                    return before > ANNOUNCED
+                            ? CompletableFuture.completedStage(null)
+                            : store(found, before, generation);
+                })
+                .thenCompose(stored -> context.bookmarks.load(bookmark))
+                .thenAccept(loaded -> {
+                    learn(loaded);
+                    if (broker.boundary() == null) {
+                        throw new GatewayException(Category.RETRY, "the metadata has changed during the search");
+                    }
+                });
+    }
+
+    private CompletionStage<Void> store(Boundary found, long before, long generation) {
+        // The check of a master can start a log generation before the boundary, which changes its position.
+        if (!broker.answers() || broker.mayHaveOtherLog()) {
+            throw new GatewayException(Category.RETRY, "its master is not known");
+        }
+        Map<String, Long> changes =
+                new TreeMap<>(Map.of(bookmark, found.position(), bookmarkOfBuckets, (long) found.buckets()));
+        if (found.namedAfter() != found.position()) {
+            if (!context.isUpgraded.getAsBoolean()) { // release 2.2.0 would use other buckets
+                LOG.warn("broker={} is not read: the boundary of its light queues is {}", broker, Feature.NOT_YET);
+                throw new GatewayException(Category.RETRY, Feature.NOT_YET);
+            }
+            changes.put(bookmarkOfName, found.namedAfter());
+        }
+        return context.bookmarks
+                .saveIf(
+                        Map.of(bookmark, before, new CommitLogBookmarks(broker.name()).generationKey(), generation),
+                        changes)
+                .thenAccept(isFirst -> {
+                    if (isFirst) {
+                        LOG.info(
+                                "broker={} position={} has a boundary that the metadata did not know: filters and clients share buckets",
+                                broker,
+                                found.position());
+                    }
+                });
+    }
+
     private CompletionStage<Void> onUnannounced(Map<String, Long> loaded) {
-        if (!broker.mayGetBoundary()) {
+        if (!broker.mayGetBoundary() || !isSearched) {
             return CompletableFuture.completedStage(null);
         }
         long budget = context.cluster.nameBudget();
@@ -176,7 +271,8 @@ final class BoundaryAgreement {
         }
         return listed.leave(loaded).thenAccept(isEmpty -> {
             if (isEmpty) {
-                work(() -> choosePosition()
+                work(() -> adoptRecorded()
+                        .thenCompose(searched -> choosePosition())
                         .handle((position, fault) -> fault == null
                                 ? store(position, withdrawals)
                                 : withdraw(withdrawals, GatewayException.plainText(fault)))
@@ -314,7 +410,7 @@ final class BoundaryAgreement {
     private CompletionStage<Void> awaitDecision() {
         return new Retry(RELOADS, context.scheduler::after)
                 .until(broker.host().nanos() + PATIENCE_NANOS, broker.host()::nanos)
-                .run(failures -> reload());
+                .run(failures -> adoptRecorded().thenCompose(searched -> reload()));
     }
 
     /** Fails with RETRY while the boundary is only announced. */

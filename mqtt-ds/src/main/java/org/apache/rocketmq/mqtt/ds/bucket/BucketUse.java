@@ -40,6 +40,7 @@ public final class BucketUse implements AutoCloseable {
     private final AtomicBoolean isAnnouncing = new AtomicBoolean();
     private final AtomicBoolean isPollPlanned = new AtomicBoolean();
     private volatile BooleanSupplier isNeeded = () -> false;
+    private volatile BooleanSupplier mayBeUsedEarlier = () -> false;
     private volatile boolean hasBegun;
     private volatile boolean mayWrite;
     private volatile @Nullable RepeatingTask polling;
@@ -83,9 +84,14 @@ public final class BucketUse implements AutoCloseable {
         poll();
     }
 
+    /** See {@link BucketSearch}. */
+    void doubtWhile(BooleanSupplier isUnsearched) {
+        mayBeUsedEarlier = isUnsearched;
+    }
+
     /** Whether it is certain that no gateway has written to a bucket until now. */
     public boolean isUnused() {
-        return readers.isListed() && !hasBegun;
+        return readers.isListed() && !hasBegun && !mayBeUsedEarlier.getAsBoolean();
     }
 
     /** Whether a gateway is known to use buckets, or to be about to. */

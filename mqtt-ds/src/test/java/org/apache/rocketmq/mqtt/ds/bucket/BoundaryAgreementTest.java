@@ -61,6 +61,7 @@ final class BoundaryAgreementTest implements Bookmarks {
         server.lists(Map.of("broker-a", server.address()))
                 .endsAt(5_000)
                 .storesAt(MARKER)
+                .queuesEndAt(0)
                 .answers(RequestCode.PULL_MESSAGE, request -> marker())
                 .answers(RequestCode.VIEW_MESSAGE_BY_ID, request -> marker());
         done(cluster.start(600_000));
@@ -69,7 +70,13 @@ final class BoundaryAgreementTest implements Bookmarks {
         agreement = new BoundaryAgreement(
                 broker,
                 new BoundaryAgreement.Context(
-                        cluster, this, "here", new LaggingRoutes(new InMemoryRoutes()), () -> true, scheduler));
+                        cluster,
+                        this,
+                        "here",
+                        new LaggingRoutes(new InMemoryRoutes()),
+                        () -> true,
+                        () -> true,
+                        scheduler));
         set(Map.of(BOOKMARK, 0L, BOOKMARK + "/buckets", 16L, GENERATION, broker.logGeneration()));
     }
 
@@ -124,7 +131,7 @@ final class BoundaryAgreementTest implements Bookmarks {
         assertThatThrownBy(() -> done(agreement.confirm())).hasMessageContaining("may have a boundary");
     }
 
-    /** After a restore of the metadata. */
+    /** With new metadata, after the records of the first have expired. */
     @Test
     void aSecondBoundaryHasOtherBuckets() {
         Boundary second = new Boundary(2_000, 16);

@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
@@ -106,6 +107,9 @@ record QueryHandler(
     }
 
     private Answer bookmarks(String begin) {
+        if (begin.equals(Bookmarks.RESTORE)) {
+            return new Answer.BookmarkValues(head.backupTerm == 0 ? Map.of() : Map.of(begin, head.backupTerm));
+        }
         byte[] prefix = Keys.of(begin);
         Map<String, Long> found = new HashMap<>();
         store.rows(Table.BOOKMARKS, prefix, prefix, Integer.MAX_VALUE)

@@ -125,7 +125,7 @@ public final class MetaGroup {
     }
 
     /** The committed log. Running the result restores all members from it, and drops the listeners of this group. */
-    Runnable backUp() {
+    public Runnable backUp() {
         RaftServer leader = members.get(leader().orElseThrow()).raft;
         List<RaftDisk.Slot> log = List.copyOf(leader.disk.log.subList(0, leader.commit() + 1));
         long term = leader.disk.term;

@@ -112,6 +112,11 @@ public final class LmqNames {
     public static String bucketOf(String queue) {
         long hash = checksumOf(queue);
         long number = isOfClient(queue) ? BUCKETS_OF_FILTERS + hash % BUCKETS_OF_CLIENTS : hash % BUCKETS_OF_FILTERS;
+        return bucketAt(number);
+    }
+
+    /** @param number below {@link #BUCKETS} */
+    public static String bucketAt(long number) {
         return BUCKET + Long.toHexString(number);
     }
 
@@ -132,7 +137,7 @@ public final class LmqNames {
     }
 
     /**
-     * The prefix of the bucket names behind a boundary. After a restore of the metadata, a broker can get a second
+     * The prefix of the bucket names behind a boundary. If new metadata finds no record of it, a broker can get a second
      * boundary, which needs empty buckets. The prefix has only a hash of the position, to keep properties short.
      */
     public static String wideBucketsAt(long boundary) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link CommitLogState} of a broker as bookmarks. Release d44a9946 has stored only the first four. */
@@ -36,6 +37,9 @@ public record CommitLogBookmarks(String broker) {
     /** Exists while a broker is removed for good. */
     private static final String REMOVED = "/removed";
 
+    /** The {@link Bookmarks#RESTORE} at the last write. With another one, the state is from a backup. */
+    private static final String RESTORE = "/restore";
+
     /** The names of the brokers that have a state among the bookmarks. */
     public static List<String> brokersIn(Map<String, Long> found) {
         return found.keySet().stream()
@@ -64,6 +68,10 @@ public record CommitLogBookmarks(String broker) {
 
     public String lastMarkKey() {
         return key(LAST_MARK);
+    }
+
+    public String restoreKey() {
+        return key(RESTORE);
     }
 
     public String removedKey() {

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param known the state before the master was asked
  * @param unstored masters that have followed the known one, but that the metadata lacks
  * @param trustsMark whether a new master continues the generation if its own messages begin behind the mark
+ * @param isFromBackup whether the known state is that of a restored backup
  * @param nowMillis when the runtime info had arrived, by the gateway's clock
  */
 public record MasterChange(
@@ -34,6 +35,7 @@ public record MasterChange(
         CommitLogState known,
         List<Author.Seen> unstored,
         boolean trustsMark,
+        boolean isFromBackup,
         long nowMillis) {
 
     /** The uptime is rounded to seconds, and the clocks of two masters differ a little. No failover is faster. */
@@ -101,6 +103,14 @@ public record MasterChange(
         long counted = Math.max(0, end - storedBytes);
         OptionalLong estimate = isCounted ? ifCut(counted) : OptionalLong.empty();
         List<Author> authors = isElected(term, settings) ? new ArrayList<>() : mastersBetween(term, runtimeInfo);
+        // Any number of masters may have followed a backup, and one of them may have had a shorter log, as on a new
+        // disk. The
+        // sessions of the backup have read no later message, so the generation begins at the first of them.
+        // (RestoreTest#aSessionGetsTheMessagesOfAnEarlierMasterWithAShorterLog)
+        if (isFromBackup) {
+            long afterMark = term.bootMillis() + uptimeAtMark(runtimeInfo) + CLOCK_MARGIN_MILLIS;
+            authors.add(new Author.Seen(afterMark, null, afterMark));
+        }
         // The count leaves out what the process has copied from a master in between before it was started again.
         boolean trustsCount = isCounted && authors.isEmpty();
         if (trustsCount && (estimate.isEmpty() || storedBytes == 0)) {
