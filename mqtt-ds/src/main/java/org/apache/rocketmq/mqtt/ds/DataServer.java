@@ -85,6 +85,7 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicQuota;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
 import org.apache.rocketmq.mqtt.ds.fetch.DisplacedEntries;
+import org.apache.rocketmq.mqtt.ds.fetch.HiddenEntries;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.format.NamespaceOwners;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
@@ -118,6 +119,7 @@ public final class DataServer implements AutoCloseable {
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final long TOPIC_RETRY_MILLIS = 200;
+    private static final long HIDDEN_REFRESH_MILLIS = 2_000;
 
     /** Topics are refreshed less often than brokers. */
     private static final int TOPIC_REFRESH_FACTOR = 3;
@@ -141,6 +143,7 @@ public final class DataServer implements AutoCloseable {
     private final LightQueueDispatcher dispatcher;
     private final BackendReader backend;
     private final SubscribedQueues subscribedQueues;
+    private final HiddenEntries hidden;
     private final DisplacedEntries displaced;
     private volatile Consumer<TopicName> serviceObserver = topic -> {};
     private volatile BacklogLimits backlogLimits = BacklogLimits.NONE;
@@ -155,6 +158,7 @@ public final class DataServer implements AutoCloseable {
     private volatile String startProblem = ""; // why the current step of the start is not done
     private boolean acceptsAnyVersion;
     private @Nullable RepeatingTask refreshing;
+    private @Nullable RepeatingTask readingHidden;
     private @Nullable RepeatingTask readingFirstTopics;
     private @Nullable ReceiptDesk receipts;
     private @Nullable TopicFollower routeRequests;
@@ -163,7 +167,7 @@ public final class DataServer implements AutoCloseable {
      * The metadata that the data server needs.
      *
      * @param routes must have the filters of all stored sessions before {@link #start}
-     * @param bookmarks names with {@code bring/}, {@code broker/}, {@code buckets/}, {@code feed/}, {@code layout/}, {@code queues/} and
+     * @param bookmarks names with {@code bring/}, {@code broker/}, {@code buckets/}, {@code feed/}, {@code hidden/}, {@code layout/}, {@code queues/} and
      *     {@code topic} are reserved
      */
     public record Metadata(RouteTable routes, Bookmarks bookmarks, RetainedOrder retained, Gateways gateways) {}
@@ -259,6 +263,7 @@ public final class DataServer implements AutoCloseable {
                 this::whenAtSlave,
                 scheduler,
                 meters);
+        hidden = new HiddenEntries(cluster, parents, settings.dispatchTopic(), bookmarks);
         displaced = new DisplacedEntries(cluster, parents, subscribedQueues.fillers());
         health = new BrokerHealth(cluster, topics, host::nanos, meters);
         cluster.listen(subscribedQueues);
@@ -343,8 +348,9 @@ public final class DataServer implements AutoCloseable {
     // The constructor passes the next methods to parts that it creates before the parts which these methods use.
     // No part calls them before start().
 
-    private CompletionStage<PullResponse> repair(QueueAddress queue, long offset, PullResponse pulled) {
-        return displaced.of(queue, offset, pulled);
+    private CompletionStage<PullResponse> repair(
+            QueueAddress queue, long offset, PullResponse pulled, long earlierEnd) {
+        return hidden.of(queue, offset, pulled, earlierEnd).thenCompose(whole -> displaced.of(queue, offset, whole));
     }
 
     private boolean isUpgraded() {
@@ -431,6 +437,10 @@ public final class DataServer implements AutoCloseable {
             startProblem = "the metadata does not return the number of light queues";
             host.await(cluster.watchLightQueues(routes, settings.dispatchTopic()), START_TIMEOUT);
             host.await(boundaries.load(), START_TIMEOUT);
+            host.await(hidden.refresh(), START_TIMEOUT);
+            readingHidden = scheduler.every(HIDDEN_REFRESH_MILLIS, () -> {
+                var _ = hidden.refresh();
+            });
             buckets.beginWhen(() -> cluster.lightQueueRoom() != LightQueueRoom.AMPLE);
             startProblem = "the metadata does not return the positions up to which backend messages were read";
             host.await(
@@ -763,6 +773,9 @@ public final class DataServer implements AutoCloseable {
     public void close() {
         if (readingFirstTopics != null) {
             readingFirstTopics.stop();
+        }
+        if (readingHidden != null) {
+            readingHidden.stop();
         }
         if (refreshing != null) {
             refreshing.stop();

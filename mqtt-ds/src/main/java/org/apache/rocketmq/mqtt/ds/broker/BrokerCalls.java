@@ -58,6 +58,7 @@ public final class BrokerCalls {
     final QueueRebuildCheck rebuilds;
     private final PulledBlocks blocks;
     private final Map<Broker, QueueEnds> ends = new ConcurrentHashMap<>();
+    private final RecentEnds recentEnds;
     private volatile NamespaceOwners owners;
 
     private final Repair repair;
@@ -66,7 +67,8 @@ public final class BrokerCalls {
     /** Corrects the answer to a pull from a light queue, before any reader sees it. */
     @FunctionalInterface
     public interface Repair {
-        CompletionStage<PullResponse> of(QueueAddress queue, long offset, PullResponse pulled);
+        /** @param earlierEnd an end that a queue in RocksDB has had shortly before the pull; 0 if none is known */
+        CompletionStage<PullResponse> of(QueueAddress queue, long offset, PullResponse pulled, long earlierEnd);
     }
 
     BrokerCalls(BrokerConnections connections, ClusterHooks hooks) {
@@ -74,6 +76,7 @@ public final class BrokerCalls {
         this.owners = hooks.owners();
         this.repair = hooks.repair();
         this.routed = hooks.isRouted();
+        this.recentEnds = new RecentEnds(connections.host);
         this.blocks = new PulledBlocks(connections.host);
         this.admin = new BrokerAdmin(connections);
         this.slaves = new SlaveProgress(admin);
@@ -222,7 +225,7 @@ public final class BrokerCalls {
                 .join(
                         new SharedPulls.Pull(server, broker.logGeneration(), queue, supported, offset, max),
                         () -> request(server, queue, supported, offset, max, holdMillis))
-                .thenCompose(response -> repaired(queue, server, offset, response));
+                .thenCompose(response -> repaired(queue, server, offset, response, 0));
     }
 
     /** Reads a queue from the master, or from one slave while the master is down. */
@@ -245,8 +248,9 @@ public final class BrokerCalls {
     private CompletionStage<PullResponse> pullFrom(
             Replica server, QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
 
+        long earlierEnd = recentEnds.of(queue);
         return request(server, queue, supported(filter, queue.broker(), server), offset, max, holdMillis)
-                .thenCompose(response -> repaired(queue, server, offset, response));
+                .thenCompose(response -> repaired(queue, server, offset, response, earlierEnd));
     }
 
     private static PullFilter supported(PullFilter filter, Broker broker, Replica server) {
@@ -274,9 +278,11 @@ public final class BrokerCalls {
     }
 
     private CompletionStage<PullResponse> repaired(
-            QueueAddress queue, Replica server, long offset, RemotingCommand answer) {
+            QueueAddress queue, Replica server, long offset, RemotingCommand answer, long earlierEnd) {
         CompletionStage<PullResponse> checked = checked(queue, server, pulled(queue, server, offset, answer));
-        return MixAll.isLmq(queue.topic()) ? checked.thenCompose(pulled -> repair.of(queue, offset, pulled)) : checked;
+        return MixAll.isLmq(queue.topic())
+                ? checked.thenCompose(pulled -> repair.of(queue, offset, pulled, earlierEnd))
+                : checked;
     }
 
     private CompletionStage<PullResponse> checked(QueueAddress queue, Replica server, PullResponse response) {
@@ -414,8 +420,12 @@ public final class BrokerCalls {
                 });
     }
 
-    /** The version of a slave is not known. */
     private CompletionStage<Long> endAt(QueueAddress queue, Replica server) {
+        return recentEnds.note(queue, askForEnd(queue, server));
+    }
+
+    /** The version of a slave is not known. */
+    private CompletionStage<Long> askForEnd(QueueAddress queue, Replica server) {
         if (server.isMaster() && sharesQuestions(queue)) {
             return ends.computeIfAbsent(queue.broker(), this::newEnds).of(queue.topic());
         }
@@ -436,7 +446,7 @@ public final class BrokerCalls {
     public CompletionStage<Long> endIfExists(QueueAddress queue) {
         return sharesQuestions(queue)
                 ? endAtMaster(queue)
-                : maxOffsetIfExists(queue).thenApply(end -> end.orElse(0L));
+                : recentEnds.note(queue, maxOffsetIfExists(queue).thenApply(end -> end.orElse(0L)));
     }
 
     private CompletionStage<Long> maxOffset(QueueAddress queue, Replica server) {

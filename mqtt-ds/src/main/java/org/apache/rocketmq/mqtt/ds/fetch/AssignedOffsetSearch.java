@@ -32,6 +32,7 @@ final class AssignedOffsetSearch {
     private final Map<Long, Long> found = new HashMap<>();
     private long before;
     private int pulls;
+    private int passed;
 
     /** The messages are between two log positions. */
     AssignedOffsetSearch(
@@ -59,6 +60,11 @@ final class AssignedOffsetSearch {
                 .thenCompose(done -> run(queues));
     }
 
+    /** The number of messages that were read between the two log positions. */
+    int passed() {
+        return passed;
+    }
+
     boolean isCutShort() {
         return pulls >= MOST_PULLS;
     }
@@ -84,6 +90,7 @@ final class AssignedOffsetSearch {
             if (position >= before) {
                 return false;
             }
+            passed++;
             long assigned =
                     MessageCodec.mayHaveCopiedOffsets(each) ? -1 : MessageCodec.offsetIn(each, lightQueue.topic());
             if (offsets.contains(assigned)) {

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any thread. Owns a cache of the results.
  */
-public final class DisplacedEntries implements BrokerCalls.Repair {
+public final class DisplacedEntries {
 
     private static final Logger LOG = LoggerFactory.getLogger(DisplacedEntries.class);
     private static final int MOST_KNOWN = 20_000;
@@ -78,7 +78,6 @@ public final class DisplacedEntries implements BrokerCalls.Repair {
     }
 
     /** A feed needs no repair: each copy in it makes the gateway read the light queues themselves. */
-    @Override
     public CompletionStage<PullResponse> of(QueueAddress queue, long offset, PullResponse pulled) {
         Broker broker = queue.broker();
         if (!LmqNames.isOfNode(queue.topic())

@@ -82,7 +82,7 @@ public final class TestClusters {
     private static ClusterHooks hooks(TrialSends trials) {
         return new ClusterHooks(
                 new NamespaceOwners(Set.of(), Tenants.none()),
-                (queue, offset, pulled) -> CompletableFuture.completedStage(pulled),
+                (queue, offset, pulled, earlierEnd) -> CompletableFuture.completedStage(pulled),
                 (storedIn, topic) -> false,
                 broker -> CompletableFuture.completedStage(null),
                 trials,
