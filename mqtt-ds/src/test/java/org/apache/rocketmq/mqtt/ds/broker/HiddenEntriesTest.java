@@ -63,6 +63,9 @@ final class HiddenEntriesTest {
                         RequestCode.GET_MAX_OFFSET,
                         request -> ScriptedServer.withFields(
                                 ResponseCode.SUCCESS, Map.of("offset", Long.toString(endOf(request)))))
+                .answers(
+                        RequestCode.GET_TOPIC_CONFIG,
+                        request -> ScriptedServer.code(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, ""))
                 .answers(RequestCode.PULL_MESSAGE, this::pull)
                 .storesAt(10_000_000)
                 .showsMarkerAt(10_000_000)
