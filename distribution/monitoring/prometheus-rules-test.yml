@@ -126,6 +126,7 @@ tests:
       - {series: 'mqtt_meta_disk_low{job="mqtt-gateway",instance="one"}', values: '1x30'}
       - {series: 'mqtt_meta_disk_full{job="mqtt-gateway",instance="one"}', values: '1x30'}
       - {series: 'mqtt_topics_closed_in_use{job="mqtt-gateway",instance="one"}', values: '1x30'}
+      - {series: 'mqtt_backlogs_at_risk{job="mqtt-gateway",instance="one",reason="too_large"}', values: '1x30'}
       - {series: 'mqtt_meta_damages{job="mqtt-meta",instance="two"}', values: '1x30'}
       - {series: 'mqtt_meta_latency_seconds_bucket{job="mqtt-gateway",instance="one",le="1"}', values: '0x30'}
       - {series: 'mqtt_meta_latency_seconds_bucket{job="mqtt-gateway",instance="one",le="2.5"}', values: '0+10x30'}
@@ -185,6 +186,7 @@ tests:
           - {labels: '{alertname="MqttDiskLow"}', value: 1}
           - {labels: '{alertname="MqttDiskFull"}', value: 1}
           - {labels: '{alertname="MqttTopicClosed"}', value: 1}
+          - {labels: '{alertname="MqttBacklogAtRisk"}', value: 1}
           - {labels: '{alertname="MqttMetadataSlow"}', value: 1}
           - {labels: '{alertname="MqttCertificateExpires"}', value: 1}
           - {labels: '{alertname="MqttFileRefused"}', value: 1}

@@ -456,6 +456,15 @@ groups:
           description: 'Messages of {{ $value }} topics go astray at {{ $labels.instance }}. mqttctl status names them; run mqttctl topics open NAME --bring, or mqttctl topics close NAME.'
           help: docs/operation/operation.md#alerts
 
+      - alert: MqttBacklogAtRisk
+        expr: sum by (job, instance) (mqtt_backlogs_at_risk) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Brokers will soon delete messages that still wait
+          description: '{{ $labels.instance }} cannot save {{ $value }} old backlogs. mqttctl status names them, and tells why.'
+          help: docs/operation/operation.md#alerts
+
       - alert: MqttMetadataSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(mqtt_meta_latency_seconds_bucket[5m]))) > 1
         for: 10m

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import org.apache.rocketmq.mqtt.meta.clock.ClusterClock;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
@@ -98,6 +97,7 @@ import org.apache.rocketmq.mqtt.launcher.users.PasswdRelay;
 import org.apache.rocketmq.mqtt.launcher.users.PasswdRequests;
 import org.apache.rocketmq.mqtt.launcher.warmup.WarmUp;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
+import org.apache.rocketmq.mqtt.meta.clock.ClusterClock;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -326,6 +326,7 @@ class GatewayBeans {
             server.acceptAnyVersion();
         }
         server.limitBacklogs(settings.devices().backlogs());
+        server.carryBacklogs(metadata.clients(), metadata.absentSessions());
         server.eventLoops().use(clientLoops.group(), clientLoops.network()::newSocket);
         Launch.step(
                 "RocketMQ, name servers " + String.join(";", settings.store().nameServers()));

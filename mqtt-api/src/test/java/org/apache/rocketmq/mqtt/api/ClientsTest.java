@@ -11,15 +11,23 @@ import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.backlog.CarriedRange;
+import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMessageStore;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two gateways. Each test asks the first one. */
 final class ClientsTest extends TwoGateways {
@@ -144,6 +152,19 @@ final class ClientsTest extends TwoGateways {
         cluster.cut("one", "two");
         checked(one.send("DELETE", "/clients/car-2", ""), "Changed");
         assertThat(one.clients.changed).containsExactly("car-2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"now, 12", "1970-01-01T00:00:03Z, 10", "1970-01-01T00:00:01Z, 4"})
+    void aMoveGoesByTheTimesOfTheOriginalsAmongCarriedCopies(String to, long position) throws Exception {
+        CarriedRange copies = new CarriedRange(LmqNames.ofCarriedQueue(new ClientId("parked")), "b", 1, 4, 12);
+        directory.store("parked", SessionState.EMPTY.after(copies.changes(6)));
+        Message command = new Message(new TopicName("a/1"), Payload.EMPTY, Qos.AT_LEAST_ONCE, false, null);
+        one.storedQueues.store(copies.queue(), command, 2_000);
+
+        checked(one.send("PUT", "/clients/parked/position", "{\"to\":\"" + to + "\"}"), "Changed");
+
+        assertThat(one.clients.moved).containsOnly(Map.entry(copies.queue(), new StartPoint(Map.of("b", position))));
     }
 
     @Test

@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.host.Retry;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.internal.port.AbsentSessions;
 import org.apache.rocketmq.mqtt.common.internal.port.BrokerProbe;
 import org.apache.rocketmq.mqtt.common.internal.port.LeaseNotices;
 import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
@@ -37,6 +38,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
@@ -77,6 +79,8 @@ import org.apache.rocketmq.mqtt.ds.bucket.BucketSearch;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.QueuePlacement;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
+import org.apache.rocketmq.mqtt.ds.carry.Carrier;
+import org.apache.rocketmq.mqtt.ds.carry.CarryContext;
 import org.apache.rocketmq.mqtt.ds.directory.InterestedNodes;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
@@ -161,6 +165,7 @@ public final class DataServer implements AutoCloseable {
     private @Nullable RepeatingTask readingHidden;
     private @Nullable RepeatingTask readingFirstTopics;
     private @Nullable ReceiptDesk receipts;
+    private volatile @Nullable Carrier carrier;
     private @Nullable TopicFollower routeRequests;
 
     /**
@@ -457,6 +462,7 @@ public final class DataServer implements AutoCloseable {
             answerRouteRequests();
             gateways.duties().join(OrphanedBursts.DUTY, orphans);
             gateways.duties().join(Bringer.DUTY, bringer);
+            Optional.ofNullable(carrier).ifPresent(duty -> gateways.duties().join(Carrier.DUTY, duty));
             gateways.duties().ready();
         } catch (TimeoutException e) {
             throw new GatewayException(
@@ -680,6 +686,28 @@ public final class DataServer implements AutoCloseable {
         backlogLimits = limits;
     }
 
+    /** Lets the messages of absent clients wait as long as their sessions. To be called before the start. */
+    public void carryBacklogs(ClientDirectory clients, AbsentSessions sessions) {
+        carrier = new Carrier(
+                new CarryContext(
+                        cluster,
+                        subscribedQueues::reader,
+                        topics::writableBrokers,
+                        inspector,
+                        store.carriedWriter(),
+                        clients,
+                        sessions,
+                        () -> backlogLimits,
+                        scheduler,
+                        meters),
+                this::isUpgraded);
+    }
+
+    /** A sentence for each kind of backlog that brokers will soon delete. Only one gateway has them. */
+    public List<String> backlogProblems() {
+        return Optional.ofNullable(carrier).map(Carrier::problems).orElse(List.of());
+    }
+
     /** Whether a name server answered the last request and a broker is up. */
     public boolean isReady() {
         return cluster.isReachable();
@@ -790,6 +818,7 @@ public final class DataServer implements AutoCloseable {
         }
         CompletionStage<Void> unusedEnd = orphans.end();
         var _ = bringer.end();
+        Optional.ofNullable(carrier).ifPresent(Carrier::end);
         backend.close();
         cluster.close();
     }

@@ -149,8 +149,11 @@ public record SystemReport(
     }
 
     public Stream<GatewayReport.Warning> warnings() {
-        return Stream.concat(
-                ofWebhook(), storage.topicProblems().stream().map(text -> new GatewayReport.Warning("topic", text)));
+        return Stream.of(
+                        ofWebhook(),
+                        storage.topicProblems().stream().map(text -> new GatewayReport.Warning("topic", text)),
+                        storage.backlogProblems().stream().map(text -> new GatewayReport.Warning("backlog", text)))
+                .flatMap(each -> each);
     }
 
     private Stream<GatewayReport.Warning> ofWebhook() {

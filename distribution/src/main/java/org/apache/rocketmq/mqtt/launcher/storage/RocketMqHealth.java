@@ -67,6 +67,11 @@ record RocketMqHealth(DataServer dataServer, List<String> nameServers) implement
     }
 
     @Override
+    public List<String> backlogProblems() {
+        return dataServer.backlogProblems();
+    }
+
+    @Override
     public List<String> topicProblems() {
         return dataServer.topicProblems();
     }
@@ -85,6 +90,7 @@ record RocketMqHealth(DataServer dataServer, List<String> nameServers) implement
         dataServer.findings().forEach(finding -> lines.add(finding.level() + " " + finding.text()));
         dataServer.topicWarning().ifPresent(warning -> lines.add("WARN " + warning));
         topicProblems().forEach(problem -> lines.add("WARN " + problem));
+        backlogProblems().forEach(problem -> lines.add("WARN " + problem));
         return lines;
     }
 }

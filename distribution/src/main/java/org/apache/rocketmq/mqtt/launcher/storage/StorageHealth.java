@@ -56,6 +56,10 @@ public interface StorageHealth {
         return false;
     }
 
+    default List<String> backlogProblems() {
+        return List.of();
+    }
+
     default List<String> topicProblems() {
         return List.of();
     }

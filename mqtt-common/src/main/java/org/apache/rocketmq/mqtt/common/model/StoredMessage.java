@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.common.model;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An entry of a light queue.
@@ -14,6 +15,7 @@ import java.util.List;
  * @param parts the messages that the entry refers to, if it has none of its own; ordered by their commit log offsets, which
  *     are not above that of the entry. Their offsets are negative, and tell the store where to read them again
  * @param isRouted false if only the queues that its sender has named are sure to get it, and not those of all matching filters
+ * @param carried null unless the entry is a copy for an absent session. Then {@code storedAtMillis} is that of the original
  */
 public record StoredMessage(
         Message message,
@@ -22,13 +24,25 @@ public record StoredMessage(
         long storedAtMillis,
         int attempts,
         List<StoredMessage> parts,
-        boolean isRouted) {
+        boolean isRouted,
+        @Nullable Carried carried) {
 
     private static final Message NONE =
             new Message(new TopicName("$none"), Payload.EMPTY, Qos.AT_MOST_ONCE, false, null);
 
     public StoredMessage {
         parts = List.copyOf(parts);
+    }
+
+    public StoredMessage(
+            Message message,
+            long offset,
+            long commitLogOffset,
+            long storedAtMillis,
+            int attempts,
+            List<StoredMessage> parts,
+            boolean isRouted) {
+        this(message, offset, commitLogOffset, storedAtMillis, attempts, parts, isRouted, null);
     }
 
     public StoredMessage(

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.model.Carried;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -58,6 +59,18 @@ final class DeliveryContext {
         evicted.read(loop.executor, () -> !isClosed(), () -> PortCall.run(then, owner));
     }
 
+    /** For a {@link Carried} copy in flight, the same delivery with the queue in which its original has waited. */
+    static Delivery withOrigin(Delivery delivery, StoredMessage stored) {
+        Carried carried = stored.carried();
+        return carried != null && delivery.source() instanceof Delivery.Queued copy
+                ? new Delivery(
+                        delivery.packetId(),
+                        delivery.qos(),
+                        delivery.released(),
+                        new Delivery.Queued(carried.origins().getFirst(), copy.broker(), copy.offset(), copy.place()))
+                : delivery;
+    }
+
     /** Runs a task after the present one of the event loop. Safe for any thread. */
     void execute(Runnable task) {
         PortCall.execute(loop.executor, () -> PortCall.run(task, owner));
@@ -74,7 +87,7 @@ final class DeliveryContext {
      */
     boolean isDenied(Delivery delivery, StoredMessage stored) {
         boolean isDirect = stored.attempts() == 0
-                && delivery.source() instanceof Delivery.Queued queued
+                && withOrigin(delivery, stored).source() instanceof Delivery.Queued queued
                 && queued.queue().equals(loop.queues.peerQueueOf(receiver.id()));
         if (isDirect
                 || omissions.mayRepeat(stored.message(), delivery.qos(), ReplayFilter.isSourceOf(delivery.source()))) {

@@ -16,6 +16,7 @@ import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 import org.apache.rocketmq.mqtt.common.internal.port.Receipts;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.model.Carried;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -78,7 +79,11 @@ final class InflightResender {
 
     private record Probe(int packetId, List<Delivery> others, Future<?> timer) {}
 
-    private record Found(CachedMessage content, long storedAtMillis, int attempts) {}
+    private record Found(
+            CachedMessage content,
+            long storedAtMillis,
+            int attempts,
+            @Nullable Carried carried) {}
 
     interface Options {
         /** The message as its subscription shows it. Called once for each message, in their order. */
@@ -198,7 +203,10 @@ final class InflightResender {
         MessageCache cache = context.loop.cache;
         return cache.read(delivery.source())
                 .thenApply(read -> read.map(stored -> new Found(
-                        cache.keep(stored.message(), delivery.source()), stored.storedAtMillis(), stored.attempts())));
+                        cache.keep(stored.message(), delivery.source()),
+                        stored.storedAtMillis(),
+                        stored.attempts(),
+                        stored.carried())));
     }
 
     private void forget(Delivery delivery) {
@@ -360,7 +368,17 @@ final class InflightResender {
             if (message == null || whole == null) {
                 expired(delivery);
             } else {
-                send(delivery, new StoredMessage(whole, 0, 0, message.storedAtMillis, message.attempts));
+                send(
+                        delivery,
+                        new StoredMessage(
+                                whole,
+                                0,
+                                0,
+                                message.storedAtMillis,
+                                message.attempts,
+                                List.of(),
+                                true,
+                                message.carried));
             }
         }
         forget(delivery);
@@ -409,7 +427,7 @@ final class InflightResender {
             return;
         }
         Message message = options.shown(delivery, stored);
-        List<SubscriptionOptions> sentFor = options.of(delivery, message);
+        List<SubscriptionOptions> sentFor = options.of(DeliveryContext.withOrigin(delivery, stored), message);
         // This connection may accept only smaller packets than the last one
         // (PacketSize5ConformanceTest#aMessageInFlightMayBeTooLargeForTheNextConnection_MQTT5_3_1_2_25).
         if (context.omissions.accepts(message, delivery.qos(), sentFor)) {

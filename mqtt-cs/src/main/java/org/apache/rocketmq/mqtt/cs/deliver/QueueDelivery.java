@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.backlog.QueueTally;
 import org.apache.rocketmq.mqtt.common.internal.port.Receipts;
+import org.apache.rocketmq.mqtt.common.model.Carried;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.FormerPlace;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -228,6 +230,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
         changed();
         merge.ready();
+        if (subscription.carried != null) {
+            subscription.carried.changed();
+        }
     }
 
     void changed() {
@@ -241,6 +246,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     @Override
     public void onMoved() {
+        if (subscription.carried != null) {
+            subscription.carried.changed();
+        }
         // An UNSUBSCRIBE has written the end of the subscription, which delivers until that is stored. A position that
         // followed would create the queue in the stored session again
         // (MetadataOutageTest#aSubscriptionDeliversUntilItsEndIsStored).
@@ -499,7 +507,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         // A crashed gateway may have sent the message with the reserved packet id. It must come again with that id and
         // QoS 2, even if the client has lowered its QoS since, or the client would get it twice
         // (ReservedIdTest#theRepeatKeepsItsQos).
-        if (mayHaveSent(stored, others)) {
+        if (mayHaveSent(stored, queuesOf(others))) {
             return Qos.EXACTLY_ONCE;
         }
         Qos granted = subscription.granted;
@@ -510,10 +518,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         return stored.message().qos().min(granted);
     }
 
-    private boolean mayHaveSent(StoredMessage stored, List<QueueDelivery> others) {
+    private boolean mayHaveSent(StoredMessage stored, List<QueueName> others) {
         return window.reserved != null
                 && window.reserved.isInherited()
-                && window.reserved.mayHaveSent(stored.message(), sourceOf(stored), queuesOf(others));
+                && window.reserved.mayHaveSent(stored.message(), sourceOf(stored), others);
     }
 
     private static List<QueueName> queuesOf(List<QueueDelivery> others) {
@@ -533,6 +541,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     Result deliver(StoredMessage next) {
         Cursor source = Objects.requireNonNull(cursor);
         isUnreadable = false;
+        if (subscription.carried != null) {
+            return deliverCopy(source, next, subscription.carried.originsOf(next));
+        }
         List<QueueDelivery> others = overlapping(next);
         // The queues of the matching filters do not know that this queue has the message, and may have sent it already.
         // So this queue leaves the one copy to them [MQTT-3.3.5-1]
@@ -616,7 +627,46 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             // (OrderAcrossQueuesTest#storesThatAnUnreadableOverlappingFilterHasPassedAMessageOfQos2).
             overlap.onMoved();
         }
-        send(next, qos, others, mustWait);
+        send(next, qos, queuesOf(others), optionsWith(others), mustWait);
+        return Result.SENT;
+    }
+
+    /** A {@link Carried} copy is sent once, on the terms of the subscriptions for which its original has waited. */
+    private Result deliverCopy(Cursor source, StoredMessage copy, List<SubscriptionTerms> origins) {
+        if (origins.isEmpty()) {
+            skip(copy);
+            return Result.SKIPPED;
+        }
+        List<SubscriptionTerms> takers = new ArrayList<>();
+        Omission omission = null;
+        Qos qos = Qos.AT_LEAST_ONCE;
+        for (SubscriptionTerms each : origins) {
+            Qos own = copy.message().qos().min(each.granted);
+            Omission why = each.decideOmission(copy, own, broker);
+            if (why == null) {
+                takers.add(each);
+                qos = own.level() > qos.level() ? own : qos; // [MQTT-3.3.5-1]
+            } else {
+                omission = why;
+            }
+        }
+        if (omission != null && takers.isEmpty()) {
+            omit(source, copy, omission);
+            return Result.WITHHELD;
+        }
+        // The copy could follow the UNSUBACK. It is skipped when the end of the subscription is stored.
+        if (takers.stream().allMatch(each -> each.isEnding)) {
+            return Result.DELAYED;
+        }
+        if (merge.room() == 0) {
+            return Result.WINDOW_FULL;
+        }
+        List<QueueName> queues = takers.stream().map(each -> each.queue).toList();
+        qos = mayHaveSent(copy, queues) ? Qos.EXACTLY_ONCE : qos;
+        boolean mustWait = window.mustWaitAhead(qos, queue());
+        source.advance(copy);
+        takers.forEach(each -> each.deliveredLive(copy.message()));
+        send(copy, qos, queues, takers.getFirst().optionsWith(takers.subList(1, takers.size())), mustWait);
         return Result.SENT;
     }
 
@@ -684,11 +734,15 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         onMoved();
     }
 
-    private void send(StoredMessage stored, Qos qos, List<QueueDelivery> others, boolean mustWait) {
+    private void send(
+            StoredMessage stored,
+            Qos qos,
+            List<QueueName> others,
+            List<SubscriptionOptions> options,
+            boolean mustWait) {
         Delivery.Queued source = sourceOf(stored);
         boolean isRepeated = mayHaveSent(stored, others);
-        Delivery reserved =
-                qos == Qos.EXACTLY_ONCE ? window.addIfReserved(stored.message(), source, queuesOf(others)) : null;
+        Delivery reserved = qos == Qos.EXACTLY_ONCE ? window.addIfReserved(stored.message(), source, others) : null;
         int packetId = reserved == null ? window.add(qos, source) : reserved.packetId();
         onMoved();
         OutgoingMessage message = new OutgoingMessage(
@@ -696,7 +750,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                 qos,
                 packetId,
                 source,
-                optionsWith(others),
+                options,
                 stored.storedAtMillis(),
                 Expiry.whileConnected(stored),
                 isRepeated,
@@ -737,7 +791,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
      * ordered messages behind it. See {@code QueueDeliveryTest#aDeadLetterThatIsDeliveredAgainHasNoRetryDelay}.
      */
     private boolean isRetry(StoredMessage stored) {
-        return stored.attempts() > 0 && !subscription.isOrdered;
+        return stored.attempts() > 0 && !subscription.isOrdered && subscription.carried == null;
     }
 
     private RetriedCopies copies() {

@@ -100,7 +100,8 @@ public final class QueueSubscription extends SubscriptionTerms {
 
     @Override
     void messagesArrived(SharedQueue shared) {
-        if (!closed) {
+        // Other brokers have only the copies of earlier runs.
+        if (!closed && (carried == null || carried.range().broker().equals(shared.broker()))) {
             at(shared.broker()).messagesArrived(shared);
         }
     }
@@ -149,6 +150,9 @@ public final class QueueSubscription extends SubscriptionTerms {
     void nothingNew() {
         changed();
         session.mergeAgain();
+        if (carried != null) {
+            carried.changed();
+        }
     }
 
     /**
@@ -245,6 +249,9 @@ public final class QueueSubscription extends SubscriptionTerms {
     /** Tells a count what {@link #decideOmission} will decide, apart from expiry and limits. */
     UnreadQueue unread(StartPoint known) {
         UnreadQueue all = UnreadQueue.of(queue, filter, position());
+        if (carried != null) {
+            return carried.range().narrow(all);
+        }
         // The count is only a limit: the rights decide for each topic, and the client may have acknowledged the
         // original of a retry.
         if (isRestricted() || !isOrdered) {
@@ -265,6 +272,11 @@ public final class QueueSubscription extends SubscriptionTerms {
         if (lacksRoute || (!hasCursor && expectedFrom(broker, 0) != Cursor.NONE)) {
             tally.leaveOut(0);
         }
+    }
+
+    /** Whether a message that waits in memory expires before a time. */
+    boolean hasExpiringBefore(long millis) {
+        return deliveries.stream().anyMatch(each -> each.lastExpiringBefore(millis) >= 0);
     }
 
     /** See {@link SessionDelivery#backlog}. */

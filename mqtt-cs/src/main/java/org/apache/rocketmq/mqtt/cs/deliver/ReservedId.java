@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
+import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -183,7 +184,9 @@ final class ReservedId {
         Expected expected = owner;
         return expected != null
                 && expected.serial.equals(message.serial())
-                && expected.broker.equals(source.broker())
+                // a carried copy may be at another broker than its original
+                && (expected.broker.equals(source.broker())
+                        || LmqNames.isCarried(source.queue().value()))
                 && (expected.queue.equals(source.queue()) || overlaps.contains(expected.queue));
     }
 

@@ -7,10 +7,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.backlog.CarriedRange;
 import org.apache.rocketmq.mqtt.common.internal.port.Offer;
 import org.apache.rocketmq.mqtt.common.internal.port.Receipts;
 import org.apache.rocketmq.mqtt.common.internal.state.RetainedPosition;
@@ -54,6 +56,7 @@ public final class SessionDelivery {
     final Collection<QueueSubscription> subscriptions = new CompactSet<>();
     final SharedSubscriptions shared = new SharedSubscriptions();
     private @Nullable RetainedSender retained;
+    private @Nullable CarriedBacklog copies;
     private List<ReplaySource> replays = List.of();
     private List<KnownMessagesWait> waits = List.of();
     private boolean hasInputEnded;
@@ -133,8 +136,29 @@ public final class SessionDelivery {
         QueueSubscription subscription = new QueueSubscription(context, merges, queue, from, absence, granted);
         subscription.knownEntries = known;
         merges.add(subscription);
+        if (copies != null) {
+            copies.add(subscription);
+        }
         attach(subscription);
         return subscription;
+    }
+
+    /** Sends the {@link Carried} copies before all else that waits. To be called when the other subscriptions are resumed. */
+    public void resumeCarried(SessionState state, Absence absence) {
+        CarriedRange range = CarriedRange.in(state, context.receiver.id());
+        if (range != null && range.nextIn(state) >= range.to()) {
+            range.removal().forEach(context.writer::add);
+        } else if (range != null) {
+            copies = new CarriedBacklog(context, merges, range, range.nextIn(state), absence, this::endCopies);
+            subscriptions.forEach(copies::add);
+            attach(copies.subscription);
+        }
+    }
+
+    private void endCopies() {
+        QueueSubscription ended = Objects.requireNonNull(copies).subscription;
+        copies = null;
+        unsubscribe(ended);
     }
 
     /** Continues to read the client's retry queue. Messages from before it connected again have no delay. */
@@ -207,6 +231,9 @@ public final class SessionDelivery {
                 retained.stop(subscription);
             }
             merges.remove(subscription);
+            if (copies != null) {
+                copies.remove(subscription);
+            }
             if (window.reserved != null) {
                 window.reserved.unsubscribed(subscription.queue);
             }
@@ -557,7 +584,7 @@ public final class SessionDelivery {
         // client has got its messages (OrderAcrossQueuesTest#sendsAFullWindowAgainBeforeTheFirstSubAck).
         boolean isSent = !context.output.isWaiting()
                 && !window.readsResends()
-                && (window.room() == 0 || (!hasRetainedToSend() && merges.haveReached(wait.known)));
+                && (window.room() == 0 || (!hasRetainedToSend() && !awaitsCopies() && merges.haveReached(wait.known)));
         return !context.isClosed() && (isSent || context.output.isCongested());
     }
 
@@ -566,7 +593,12 @@ public final class SessionDelivery {
      * hold up the packets of the client.
      */
     private boolean expectsMessagesBefore(StartPoint known) {
-        return awaitsRecord() || merges.expectMessagesBefore(known);
+        return awaitsRecord()
+                || (copies != null && awaitsCopies() ? copies.isReadable() : merges.expectMessagesBefore(known));
+    }
+
+    private boolean awaitsCopies() {
+        return copies != null && copies.holdsBack();
     }
 
     /** Whether all messages wait until the metadata has recorded one of them. */
@@ -595,6 +627,9 @@ public final class SessionDelivery {
         Slices.forEach(context.owner, List.copyOf(subscriptions).iterator(), context.loop::detach, () -> {});
         subscriptions.clear();
         merges.close();
+        if (copies != null) {
+            copies.close();
+        }
         waits.forEach(KnownMessagesWait::cancel);
         replays.forEach(ReplaySource::close);
         // The unacknowledged messages end with a clean session, and their receipts say so. A stored session repeats

@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.backlog.CarriedRange;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
+import org.apache.rocketmq.mqtt.common.model.Carried;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.FormerPlace;
 import org.apache.rocketmq.mqtt.common.model.KnownEntry;
@@ -55,6 +57,10 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
     /** False for the retry queue, whose messages have delays and no order. */
     boolean isOrdered = true;
 
+    /** Null unless the queue has the copies of the session. It is not merged with the others either. */
+    @Nullable
+    Copies carried;
+
     /** Brokers whose messages of QoS 0 from the absence were reported as missed. */
     private List<String> missedAt = List.of();
 
@@ -89,6 +95,17 @@ abstract class SubscriptionTerms extends QueueWatch.Subscriber {
     /** Null unless a broker has lately lost messages that the subscription had passed. */
     @Nullable
     LostProgress lostProgress;
+
+    /** What the subscription to the {@link Carried} copies needs to know of its session. */
+    interface Copies {
+        CarriedRange range();
+
+        /** The subscriptions for which a copy waits. None if they have ended, or the session does not name this copy. */
+        List<SubscriptionTerms> originsOf(StoredMessage copy);
+
+        /** The subscription has moved, or has news. It may be in the middle of its turn. */
+        void changed();
+    }
 
     SubscriptionTerms(
             DeliveryContext context, QueueName queue, StartPoint from, @Nullable Absence absence, Qos granted) {

@@ -514,6 +514,7 @@ final class Session {
         if (retries != null) {
             delivery.resumeRetries(retries, absence, SessionField.UNWANTED_COPIES.valuesIn(state));
         }
+        delivery.resumeCarried(state, absence);
         delivery.skipSent(state);
         delivery.resumeReservedId(state, absence);
         delivery.countExpired(state, events.ofSubscriptions::messagesExpired);

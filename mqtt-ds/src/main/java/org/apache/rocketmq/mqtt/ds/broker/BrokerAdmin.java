@@ -146,6 +146,11 @@ public final class BrokerAdmin {
                 .thenApply(response -> runtimeInfo(broker, response));
     }
 
+    /** How much of the disk with the master's log is used, from 0 to 1. */
+    public CompletionStage<Double> usedShareOfDisk(Broker broker) {
+        return runtimeInfo(broker).thenApply(RuntimeInfo::usedShareOfDisk);
+    }
+
     /** The log position before which the master has deleted all messages. */
     public CompletionStage<Long> logStart(Broker broker) {
         return runtimeInfo(broker).thenApply(figures -> broker.positionOf(RuntimeInfo.logStart(figures)));

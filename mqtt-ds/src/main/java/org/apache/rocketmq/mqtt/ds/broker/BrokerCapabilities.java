@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.time.Duration;
 import java.util.List;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerVersion;
@@ -14,6 +15,7 @@ import org.apache.rocketmq.mqtt.ds.capability.SendSupport;
  * @param indexesAfterFlush queues only get flushed messages
  * @param indexesAfterSlaves queues only get messages that all slaves in sync have
  * @param waitsForSlave a send is answered with success only if a slave has the message
+ * @param retention how long the broker keeps messages, unless its disk is full
  */
 public record BrokerCapabilities(
         String version,
@@ -23,7 +25,8 @@ public record BrokerCapabilities(
         boolean indexesAfterFlush,
         SendSupport sends,
         boolean indexesAfterSlaves,
-        boolean waitsForSlave) {
+        boolean waitsForSlave,
+        Duration retention) {
 
     /** Until a broker is asked, it is assumed to meet all requirements. */
     public static final BrokerCapabilities UNKNOWN =
@@ -37,7 +40,16 @@ public record BrokerCapabilities(
             boolean filtersByProperty,
             boolean indexesAfterFlush,
             SendSupport sends) {
-        this(version, findings, hasLightQueues, filtersByProperty, indexesAfterFlush, sends, false, false);
+        this(
+                version,
+                findings,
+                hasLightQueues,
+                filtersByProperty,
+                indexesAfterFlush,
+                sends,
+                false,
+                false,
+                BrokerFacts.DEFAULT_RETENTION);
     }
 
     static BrokerCapabilities of(BrokerFacts facts) {
@@ -50,7 +62,8 @@ public record BrokerCapabilities(
                 facts.setting("flushDiskType").map("SYNC_FLUSH"::equals).orElse(false),
                 SendSupport.of(facts),
                 facts.isOn("enableControllerMode") && facts.isOn("allAckInSyncStateSet"),
-                facts.waitsForSlave());
+                facts.waitsForSlave(),
+                facts.retention());
     }
 
     public boolean hasTieredStorage() {
@@ -86,6 +99,14 @@ public record BrokerCapabilities(
 
     public BrokerCapabilities withoutPropertyFilter() {
         return new BrokerCapabilities(
-                version, findings, hasLightQueues, false, indexesAfterFlush, sends, indexesAfterSlaves, waitsForSlave);
+                version,
+                findings,
+                hasLightQueues,
+                false,
+                indexesAfterFlush,
+                sends,
+                indexesAfterSlaves,
+                waitsForSlave,
+                retention);
     }
 }

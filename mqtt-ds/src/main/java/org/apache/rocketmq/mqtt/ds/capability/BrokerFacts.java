@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.capability;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -12,6 +13,9 @@ public record BrokerFacts(
 
     /** RocketMQ's default of {@code maxLmqConsumeQueueNum}. */
     static final int DEFAULT_QUOTA = 20_000;
+
+    /** RocketMQ's default of {@code fileReservedTime}. */
+    public static final Duration DEFAULT_RETENTION = Duration.ofHours(72);
 
     /** A master (id 0) or slave of a broker, at {@code host:port}. */
     public record Server(String cluster, String broker, long id, String address) {
@@ -100,6 +104,12 @@ public record BrokerFacts(
 
     private boolean isRocksDb(String key) {
         return setting(key).orElse("").equalsIgnoreCase("defaultRocksDB");
+    }
+
+    /** How long the broker keeps messages, unless its disk is full. */
+    public Duration retention() {
+        String key = "fileReservedTime";
+        return setting(key).isPresent() ? Duration.ofHours(number(key)) : DEFAULT_RETENTION;
     }
 
     /** The quota of light queues, if the broker enforces it. RocketMQ 4.9 always does. */

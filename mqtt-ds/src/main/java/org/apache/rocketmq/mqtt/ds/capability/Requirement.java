@@ -225,7 +225,8 @@ public enum Requirement {
         String key = "fileReservedTime";
         String hours = valueOf(facts, key);
         String expected = HOURS_EXPECTED + " or more if the disk has room";
-        String meaning = "a device that is away for more hours than that misses messages";
+        String meaning =
+                "AMQP queues, groups and forwards miss older messages, and those of absent devices are copied more often";
         return number(hours, HOURS_EXPECTED) < HOURS_EXPECTED
                 ? advice(facts, key, hours, expected, meaning)
                 : Optional.empty();

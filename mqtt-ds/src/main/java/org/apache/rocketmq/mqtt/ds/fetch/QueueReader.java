@@ -13,6 +13,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
+import org.apache.rocketmq.mqtt.common.model.Carried;
 import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -27,6 +29,7 @@ import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.broker.pull.ReferencedMessages;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
+import org.apache.rocketmq.mqtt.ds.format.CarriedProperty;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
@@ -329,7 +332,9 @@ public record QueueReader(
         }
         int attempts = MessageCodec.attempts(stored, queue.name());
         boolean isRouted = MessageCodec.isFromGateway(stored) || calls.isRouted(stored.getTopic(), message.topic());
-        return new StoredMessage(message, offset, position, stored.getStoreTimestamp(), attempts, List.of(), isRouted);
+        Carried carried = LmqNames.isCarried(queue.name()) ? CarriedProperty.of(stored) : null;
+        long storedAt = carried == null ? stored.getStoreTimestamp() : CarriedProperty.storedAtMillis(stored);
+        return new StoredMessage(message, offset, position, storedAt, attempts, List.of(), isRouted, carried);
     }
 
     /** The offset of the first message at or after a log position; the end of the queue if there is none. */

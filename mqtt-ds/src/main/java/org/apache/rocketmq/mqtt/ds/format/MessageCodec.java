@@ -356,7 +356,8 @@ public final class MessageCodec {
 
     /** How often a retry or a redelivered dead letter was sent to its client before; 0 for other messages. */
     public static int attempts(MessageExt stored, String queue) {
-        if (!LmqNames.isRetry(queue) && !(isDirectQueue(queue) && isFromGateway(stored))) {
+        if (!LmqNames.isRetry(queue)
+                && !((isDirectQueue(queue) || LmqNames.isCarried(queue)) && isFromGateway(stored))) {
             return 0;
         }
         String attempts = stored.getUserProperty(MessageProperties.ATTEMPTS);

@@ -97,6 +97,9 @@ public final class MessageProperties {
 
     /** Set by gateways on a message that a broker has lost: see {@link FormerPlaces}. */
     static final String FORMER_PLACES = "mqttFormerPlaces";
+    /** Set by gateways on a copy for an absent session: see {@link CarriedProperty}. */
+    static final String CARRIED = "mqttCarried";
+
     /** Set by gateways on some messages that have QoS 0 or expire: see {@link Tally}. */
     public static final String TALLY = "mqttTally";
 

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.pull.ReferencedMessages;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerVersion;
+import org.apache.rocketmq.mqtt.ds.format.CarriedProperty;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
@@ -83,7 +84,7 @@ final class QueueEntries {
                         id != null ? id : MessageCodec.idOf(stored.getTopic(), stored.getProperties()),
                         message,
                         broker.name(),
-                        stored.getStoreTimestamp(),
+                        CarriedProperty.storedAtMillis(stored),
                         stored.getUserProperty(MessageProperties.DEAD_REASON),
                         position));
     }

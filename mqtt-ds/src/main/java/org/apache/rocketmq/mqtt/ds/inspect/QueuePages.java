@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.ds.broker.ReadSource;
 import org.apache.rocketmq.mqtt.ds.broker.pull.ReferencedMessages;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.fetch.LateCopies;
+import org.apache.rocketmq.mqtt.ds.format.CarriedProperty;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.internal.HostTicker;
@@ -158,7 +159,7 @@ final class QueuePages {
 
         private CompletionStage<Void> add(MessageExt entry) {
             long position = queue.broker().positionOf(entry.getCommitLogOffset());
-            long storedAt = entry.getStoreTimestamp();
+            long storedAt = CarriedProperty.storedAtMillis(entry);
             Reference burst = Reference.decode(entry, queue.name());
             if (burst == null) {
                 add(MessageCodec.isCopy(entry) ? null : entry, position, storedAt);

@@ -678,7 +678,8 @@ public final class SubscribedQueues implements LightQueues, BrokerListener {
         }
     }
 
-    QueueReader reader(QueueName name, Broker broker) {
+    /** Also for a queue without subscribers. */
+    public QueueReader reader(QueueName name, Broker broker) {
         LightQueue queue = new LightQueue(cluster.calls(), buckets, broker, name, fillers, bucketIndex);
         return new QueueReader(cluster.calls(), queue, context.meters(), bursts, copies, replication);
     }

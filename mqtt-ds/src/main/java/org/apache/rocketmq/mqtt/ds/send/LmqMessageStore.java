@@ -183,6 +183,10 @@ public final class LmqMessageStore implements MessageStore {
         return senders.context().layout();
     }
 
+    public CarriedWriter carriedWriter() {
+        return new CarriedWriter(senders);
+    }
+
     public BroughtWriter broughtWriter(Meters meters) {
         return new BroughtWriter(senders, meters);
     }

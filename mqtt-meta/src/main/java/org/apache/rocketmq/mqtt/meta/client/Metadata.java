@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.ExecutionException;
-import org.apache.rocketmq.mqtt.meta.clock.ClusterClock;
-import org.apache.rocketmq.mqtt.meta.clock.ClockComparison;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -25,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.port.AbsentSessions;
 import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections;
 import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -37,6 +34,8 @@ import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
@@ -50,6 +49,7 @@ import org.apache.rocketmq.mqtt.meta.client.lease.Transport;
 import org.apache.rocketmq.mqtt.meta.client.lease.UpgradeEnd;
 import org.apache.rocketmq.mqtt.meta.client.lease.UpgradeGuard;
 import org.apache.rocketmq.mqtt.meta.client.partitions.ConnectionsOfPartitions;
+import org.apache.rocketmq.mqtt.meta.client.partitions.MetaAbsentSessions;
 import org.apache.rocketmq.mqtt.meta.client.partitions.MetaClientDirectory;
 import org.apache.rocketmq.mqtt.meta.client.partitions.PartitionCheck;
 import org.apache.rocketmq.mqtt.meta.client.partitions.PartitionClient;
@@ -76,6 +76,8 @@ import org.apache.rocketmq.mqtt.meta.client.stores.MetaTimetable;
 import org.apache.rocketmq.mqtt.meta.client.stores.MetaWillStore;
 import org.apache.rocketmq.mqtt.meta.client.stores.RetainedLookups;
 import org.apache.rocketmq.mqtt.meta.client.stores.SharedRetainedReads;
+import org.apache.rocketmq.mqtt.meta.clock.ClockComparison;
+import org.apache.rocketmq.mqtt.meta.clock.ClusterClock;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Answer.ClusterView;
 import org.apache.rocketmq.mqtt.meta.command.Answer.StatusCounts;
@@ -116,6 +118,7 @@ public final class Metadata implements AutoCloseable {
     private final WillStore wills;
     private final RetainedStore retained;
     private final ClientDirectory clients;
+    private final AbsentSessions absentSessions;
     private final Bookmarks bookmarks;
     private final AccessStore access;
     private final RouteTable routes;
@@ -229,6 +232,7 @@ public final class Metadata implements AutoCloseable {
                 new SharedRetainedReads(isDivided ? divided : partitions.root().retained(), scheduler::after);
         this.clients =
                 new MetaClientDirectory(partitions, timing.sessionExpiry().toMillis(), scheduler);
+        this.absentSessions = new MetaAbsentSessions(partitions);
         this.bookmarks = new MetaBookmarks(meta, node, lease::incarnation);
         this.access = new MetaAccessStore(meta, nodes);
     }
@@ -584,6 +588,10 @@ public final class Metadata implements AutoCloseable {
                                 maxAge.rules().size());
                     }
                 });
+    }
+
+    public AbsentSessions absentSessions() {
+        return absentSessions;
     }
 
     public ClientDirectory clients() {

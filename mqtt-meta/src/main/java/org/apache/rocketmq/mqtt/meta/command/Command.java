@@ -149,6 +149,16 @@ public sealed interface Command {
     /** Deletes the will of a claim, whether that is live, waits for its delay or is due, unless it may be retained already. */
     record DiscardWill(Claim claim) implements Command {}
 
+    /**
+     * Changes the stored session of a client without a connection, if that is still its last claim, and the position in a queue is
+     * as expected. The result is {@link Result.Compared}.
+     *
+     * @param last with the epoch of the CONNECT
+     * @param expected empty if the session must have no such position
+     */
+    record ChangeAbsentSession(Claim last, QueueName guard, StartPoint expected, List<SessionChange> changes)
+            implements Command {}
+
     /** A node has failed to store a will that is due to it. If the client is connected to another node, that one gets it. */
     record PassWill(String node, Claim claim) implements Command {}
 

@@ -279,6 +279,7 @@ public final class MetaCodec {
             .add(61, Command.AddConnections.class, OPENED.list())
             .add(62, Command.RemoveConnections.class, I64.list())
             .add(63, Command.TakeEndedConnections.class)
+            .add(64, Command.ChangeAbsentSession.class, CLAIM, QUEUE, START, CHANGES_AHEAD)
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN), false);

@@ -210,6 +210,7 @@ final class EntryApplier {
                 yield refusal == null ? transits.abandon(abandon) : refusal;
             }
             case Command.DelayWill delay -> transits.delayWill(delay);
+            case Command.ChangeAbsentSession change -> sessions.changeAbsent(change);
             case Command.DiscardWill discard -> sessions.discardWill(discard.claim());
             case Command.PassWill pass -> sessions.passWill(pass);
             default -> applyToConnections(command, sender);

@@ -473,6 +473,27 @@ record SessionRows(
         return expired;
     }
 
+    Result changeAbsent(Command.ChangeAbsentSession command) {
+        ClientId client = command.last().client();
+        ClaimRow row = claims.latest(client);
+        if (row == null
+                || row.clean()
+                || row.isConnected()
+                || row.epochOfConnect() != command.last().epoch()
+                || !states.positionIn(client, command.guard()).equals(command.expected())) {
+            return new Result.Compared(false);
+        }
+        states.change(client, command.changes());
+        // The next claim would inherit the last changes of a gateway that has lost its lease. They are older than
+        // these, and
+        // would undo them (AbsentSessionChangeTest#theNextClaimInheritsNoOlderChanges).
+        if (row.transit() instanceof Transit.Lapsed) {
+            claims.deleteKeys(client, row);
+            claims.put(client, row.with(null));
+        }
+        return new Result.Compared(true);
+    }
+
     Result discardWill(Claim claim) {
         ClaimRow row = claims.latest(claim.client());
         if (row == null || row.epoch() != claim.epoch() || row.will() == null) {

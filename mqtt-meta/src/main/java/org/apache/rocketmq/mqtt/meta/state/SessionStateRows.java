@@ -45,6 +45,15 @@ record SessionStateRows(StateTransaction transaction, RouteRows routes, Progress
         return state.subscriptions().containsKey(filter);
     }
 
+    /** Empty if the session has none. */
+    StartPoint positionIn(ClientId client, QueueName queue) {
+        SessionRow row = get(client);
+        SessionState state = row.hasParts()
+                ? SessionParts.join(row.state(), List.of(parts().get(row.parts(), SessionParts.nameOf(queue))))
+                : row.state();
+        return state.positions().getOrDefault(queue, StartPoint.EARLIEST);
+    }
+
     /** Adds the positions of queues that have none, and leaves out what the new owner would not keep up to date. */
     SessionRow resume(ClientId client, Map<QueueName, StartPoint> starts, boolean knowsSentAhead) {
         return update(

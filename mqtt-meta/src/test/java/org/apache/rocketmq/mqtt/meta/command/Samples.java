@@ -149,6 +149,11 @@ public final class Samples {
                 new Command.RemoveConnections(List.of(7L, 1L << 52)),
                 new Command.TakeEndedConnections(),
                 new Command.DiscardWill(new Claim(new ClientId("c"), 7)),
+                new Command.ChangeAbsentSession(
+                        new Claim(new ClientId("c"), 7),
+                        new QueueName("$carried"),
+                        new StartPoint(Map.of("#run", 5L)),
+                        List.of(new SessionChange.Moved(new QueueName("q"), "b", 9))),
                 new Command.SetClockLag(-5),
                 new Command.RefuseGrowth(),
                 new Command.AddFeatures("n", 5, Set.of("FORMAT_7")),

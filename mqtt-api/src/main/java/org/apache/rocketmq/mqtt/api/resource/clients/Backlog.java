@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogCounter;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogCounter.Effort;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogQuery;
+import org.apache.rocketmq.mqtt.common.internal.backlog.CarriedRange;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
 import org.apache.rocketmq.mqtt.common.internal.backlog.QueueBacklog;
 import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
@@ -117,6 +118,10 @@ public record Backlog(LightQueues queues, StoredQueues stored, BacklogLimits lim
                 .forEach(each -> unread.add(each.and(unlessRead(client, Qos.EXACTLY_ONCE))));
         // The client may have acknowledged the original of a retry.
         unread(state, queues.retryQueueOf(id), null).forEach(each -> unread.add(each.and(MessageRule.SOME)));
+        CarriedRange copies = CarriedRange.in(state, id);
+        if (copies != null) {
+            unread(state, copies.queue(), null).forEach(each -> unread.add(copies.narrow(each)));
+        }
         return count(client, unread, effort);
     }
 

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.api.http.Json;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.clients.ClientResource.Changed;
+import org.apache.rocketmq.mqtt.common.internal.backlog.CarriedRange;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public record PositionResource(ClientResource clients, PositionMoves moves, Host host) {
 
     static final long TO_NOW = Long.MAX_VALUE;
+
+    /** The copies of a session, and those of a later run that was given up. */
+    private static final int SEARCHED_COPIES = 2_000;
 
     private static final String NOW = "now";
     private static final String EXPECTED = "now, or a time in the past such as 2026-01-31T00:00:00Z";
@@ -87,6 +91,22 @@ public record PositionResource(ClientResource clients, PositionMoves moves, Host
         return time;
     }
 
+    /** The times of copies are those of their originals, by which a broker cannot search. */
+    private CompletionStage<StartPoint> startAmong(CarriedRange copies, long millis) {
+        CompletionStage<Long> first = millis == TO_NOW
+                ? CompletableFuture.completedStage(copies.to())
+                : clients.backlog()
+                        .stored()
+                        .latest(copies.queue(), SEARCHED_COPIES)
+                        .thenApply(all -> all.stream()
+                                .filter(each -> each.broker().equals(copies.broker())
+                                        && each.position() < copies.to()
+                                        && each.storedAtMillis() < millis)
+                                .mapToLong(each -> each.position() + 1)
+                                .reduce(copies.from(), Math::max));
+        return first.thenApply(position -> StartPoint.EARLIEST.with(copies.broker(), position));
+    }
+
     /** A replay has no light queue in which a time could be found, so it moves only to now. */
     private CompletionStage<Map<QueueName, StartPoint>> positions(Found found, long millis) {
         CompletionStage<Map<QueueName, StartPoint>> all = CompletableFuture.completedStage(new HashMap<>());
@@ -94,6 +114,7 @@ public record PositionResource(ClientResource clients, PositionMoves moves, Host
                 .filter(filter -> ReplayFilter.isOne(filter.value()))
                 .map(ReplayFilter::queueOf)
                 .collect(Collectors.toSet());
+        CarriedRange copies = CarriedRange.in(found.state(), found.entry().client());
         for (QueueName queue : found.state().positions().keySet()) {
             boolean isReplay = replays.contains(queue);
             if (SessionField.isField(queue) || (isReplay && millis != TO_NOW)) {
@@ -103,7 +124,10 @@ public record PositionResource(ClientResource clients, PositionMoves moves, Host
             QueueName asked = isReplay
                     ? clients.backlog().queues().peerQueueOf(found.entry().client())
                     : queue;
-            all = all.thenCombine(clients.backlog().stored().startAt(asked, millis), (positions, position) -> {
+            CompletionStage<StartPoint> start = copies != null && queue.equals(copies.queue())
+                    ? startAmong(copies, millis)
+                    : clients.backlog().stored().startAt(asked, millis);
+            all = all.thenCombine(start, (positions, position) -> {
                 positions.put(queue, position);
                 return positions;
             });

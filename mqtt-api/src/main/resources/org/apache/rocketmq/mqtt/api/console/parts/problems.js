@@ -19,6 +19,7 @@ export function findingsOf(problems) {
 
 /** The page of the manual for each kind of problem. */
 const PAGES = {
+  backlog: 'docs/guides/backlogs.md#long-absences',
   broker: 'docs/operation/operation.md#problems-of-brokers',
   certificate: 'docs/guides/tls.md#replace-certificates',
   draining: 'docs/operation/operation.md#stop-and-drain',

@@ -47,8 +47,11 @@ public record SessionField(QueueName name) {
     /** The packet ids that the client may still hold, although no PUBREL follows. */
     public static final SessionField RETIRED_IDS = named("$retired-ids");
 
-    private static final Set<SessionField> FIXED =
-            Set.of(UNFINISHED_SENDS, UNWANTED_COPIES, NEVER_CONNECTED, RESERVED_ID, UNANSWERED_RELEASE, RETIRED_IDS);
+    /** Where the copies of an old backlog are: see {@code CarriedRange}. */
+    public static final SessionField CARRIED = named("$carried");
+
+    private static final Set<SessionField> FIXED = Set.of(
+            UNFINISHED_SENDS, UNWANTED_COPIES, NEVER_CONNECTED, RESERVED_ID, UNANSWERED_RELEASE, RETIRED_IDS, CARRIED);
 
     private static final String RETAINED = "$retained-";
     private static final String LOST = "$lost-";

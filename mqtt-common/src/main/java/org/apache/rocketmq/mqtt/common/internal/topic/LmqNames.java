@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The direct queue of a client is {@code %LMQ%%p2p%{clientId}%}, its retry queue {@code %LMQ%%retry%{clientId}%},
- * its dead-letter queue {@code %LMQ%~d%{clientId}%}. The queue of a gateway node is {@code %LMQ%~n%{node}%}. Ids are
+ * its dead-letter queue {@code %LMQ%~d%{clientId}%}, that of its carried copies {@code %LMQ%~c%{clientId}%}.
+ * The queue of a gateway node is {@code %LMQ%~n%{node}%}. Ids are
  * escaped or hashed as above where necessary. A bucket is {@code %LMQ%~s%} and its number in hex,
  * and a wide bucket has a {@code w}, a hash of its boundary and a hyphen before the number.
  */
@@ -42,6 +43,7 @@ public final class LmqNames {
     private static final String DIRECT = PREFIX + "%p2p%";
     private static final String RETRY = PREFIX + "%retry%";
     private static final String DEAD = PREFIX + "~d%";
+    private static final String CARRIED = PREFIX + "~c%";
     /** Begins the name of each feed. */
     public static final String NODE = PREFIX + "~n%";
 
@@ -95,6 +97,15 @@ public final class LmqNames {
         return ofOwner(DEAD, client.value());
     }
 
+    /** The queue of the copies that let the messages of an absent client outlast their originals. */
+    public static QueueName ofCarriedQueue(ClientId client) {
+        return ofOwner(CARRIED, client.value());
+    }
+
+    public static boolean isCarried(String queue) {
+        return queue.startsWith(CARRIED);
+    }
+
     /** The feed of a gateway: the messages for its subscribers, and notices that other gateways could not send it. */
     public static QueueName ofNodeQueue(String node) {
         return ofOwner(NODE, node);
@@ -105,7 +116,7 @@ public final class LmqNames {
     }
 
     public static boolean isOfClient(String queue) {
-        return isDirect(queue) || isRetry(queue) || queue.startsWith(DEAD);
+        return isDirect(queue) || isRetry(queue) || queue.startsWith(DEAD) || isCarried(queue);
     }
 
     /** The queue that a light queue shares with others where brokers have no room for all. */

@@ -26,6 +26,11 @@ public final class RuntimeInfo {
         return Math.max(0, number(figures, "commitLogMinOffset"));
     }
 
+    /** How much of the disk with the commit log is used, from 0 to 1; 0 if unknown. */
+    public static double usedShareOfDisk(Map<String, String> figures) {
+        return Double.parseDouble(figures.getOrDefault("commitLogDiskRatio", "0"));
+    }
+
     /** The end of the commit log; -1 if unknown. */
     public static long logEnd(Map<String, String> figures) {
         return Long.parseLong(figures.getOrDefault(LOG_END, "-1"));

@@ -123,7 +123,7 @@ public record ClaimRow(
         return new ClaimRow(epoch, clean, endedAt, node, null, expirySeconds, transit, firstEpoch, holder);
     }
 
-    public ClaimRow with(Transit next) {
+    public ClaimRow with(@Nullable Transit next) {
         return new ClaimRow(epoch, clean, endedAt, node, will, expirySeconds, next, firstEpoch, holder);
     }
 

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.carry;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.Markers;
+import org.apache.rocketmq.mqtt.ds.broker.SafeEnd;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the brokers that get copies, and tells when these are safe there. Owned by the scheduler's thread; ends with its pass. */
+final class Destinations {
+    /** From 85 % on, a broker deletes messages of any age. Copies must not bring it there. */
+    static final int FULLEST_PERCENT = 75;
+
+    private static final long DISK_CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration SAFE_CHECK = Duration.ofSeconds(1);
+
+    /** A broker flushes its last few kilobytes after ten seconds. */
+    private static final int MOST_SAFE_CHECKS = 120;
+
+    private final Cluster cluster;
+    private final Executor owner;
+    private final Supplier<List<Broker>> writable;
+    private @Nullable CompletionStage<List<Broker>> withRoom;
+    private long askedAtNanos;
+
+    /** @param writable leaves out the brokers that an operator drains */
+    Destinations(Cluster cluster, Executor owner, Supplier<List<Broker>> writable) {
+        this.cluster = cluster;
+        this.owner = owner;
+        this.writable = writable;
+    }
+
+    /** The same for each run of a client, which saves light queues. Empty if all disks are too full. */
+    CompletionStage<Optional<Broker>> of(ClientId client) {
+        long now = cluster.host().nanos();
+        if (withRoom == null || now - askedAtNanos >= DISK_CHECK_NANOS) {
+            askedAtNanos = now;
+            List<Broker> usable = writable.get().stream()
+                    .filter(each ->
+                            each.takesMessages() && each.answers() && each.delivers() && !each.hasReachedQuota())
+                    .toList();
+            withRoom = usable.isEmpty()
+                    ? Stages.failed(GatewayException.Category.RETRY, "no broker takes messages for light queues")
+                    : Stages.found(usable.stream().map(this::ifHasRoom).toList());
+        }
+        return withRoom.thenApplyAsync(
+                all -> all.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(all.get(Math.floorMod(client.value().hashCode(), all.size()))),
+                owner);
+    }
+
+    private CompletionStage<Optional<Broker>> ifHasRoom(Broker broker) {
+        return cluster.calls()
+                .admin()
+                .usedShareOfDisk(broker)
+                .thenApply(used -> 100 * used < FULLEST_PERCENT ? Optional.of(broker) : Optional.empty());
+    }
+
+    /**
+     * A log position before which all light queues of a broker have their messages. A broker that refuses a marker, for example
+     * because it is read-only, gets no other messages either.
+     */
+    CompletionStage<Long> indexedEnd(Broker broker) {
+        return cluster.calls()
+                .markers()
+                .storeAndRead(broker)
+                .thenApply(broker::positionOf)
+                .exceptionallyCompose(fault -> Markers.isRefusal(fault)
+                        ? CompletableFuture.completedStage(Long.MAX_VALUE)
+                        : CompletableFuture.failedStage(fault));
+    }
+
+    /** Completes when all that a broker has confirmed can be read, and survives a failover and a loss of power. */
+    CompletionStage<Void> awaitSafe(Broker broker) {
+        SafeEnd safety = new SafeEnd(cluster.calls(), broker);
+        return indexedEnd(broker)
+                .thenCompose(indexed -> safety.ask())
+                .thenCompose(now -> awaitSafe(safety, now, now.end(), 1));
+    }
+
+    private CompletionStage<Void> awaitSafe(SafeEnd safety, SafeEnd.Answer last, long end, int checks) {
+        if (last.safe() >= end) {
+            return CompletableFuture.completedStage(null);
+        }
+        return checks == MOST_SAFE_CHECKS
+                ? Stages.failed(GatewayException.Category.RETRY, "the disk or a slave of a broker lacks the copies")
+                : cluster.host()
+                        .delay(SAFE_CHECK)
+                        .thenCompose(over -> safety.ask())
+                        .thenCompose(now -> awaitSafe(safety, now, end, checks + 1));
+    }
+}
