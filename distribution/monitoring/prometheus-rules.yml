@@ -422,7 +422,7 @@ groups:
         annotations:
           summary: The clock of a host is wrong
           description: 'The clock of {{ $labels.instance }} differs from the time of the cluster by {{ $value | humanizeDuration }}. Check its time service (NTP), before a second clock is wrong.'
-          help: docs/operation/operation.md#clocks
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttDiskSlow
         expr: avg_over_time(mqtt_meta_disk_slow[2m]) > 0.5

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
-import org.apache.rocketmq.remoting.protocol.ResponseCode;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +14,8 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,7 +35,7 @@ final class LosingReleaseTest {
         rocketMq.lists(Map.of("broker-a", rocketMq.address()))
                 .routes(Map.of("broker-a", rocketMq.address()))
                 .hasEmptyQueues()
-.answers(RequestCode.GET_KV_CONFIG, request -> ScriptedServer.code(ResponseCode.QUERY_NOT_FOUND, ""))
+                .answers(RequestCode.GET_KV_CONFIG, request -> ScriptedServer.code(ResponseCode.QUERY_NOT_FOUND, ""))
                 .reports(
                         Map.of("commitLogMaxOffset", "0", "bootTimestamp", "1000", "brokerVersionDesc", version),
                         "brokerId=0\nenableLmq=true\nenableMultiDispatch=true\n");

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import org.apache.rocketmq.mqtt.meta.clock.ClusterClock;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -48,6 +47,7 @@ import org.apache.rocketmq.mqtt.launcher.storage.StorageHealth;
 import org.apache.rocketmq.mqtt.launcher.warmup.WarmUp;
 import org.apache.rocketmq.mqtt.meta.client.MemberNetwork;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
+import org.apache.rocketmq.mqtt.meta.clock.ClusterClock;
 
 /**
  * The beans of a gateway, created and closed in Spring's order, without data folders, HTTP and Prometheus. It shares the
@@ -194,7 +194,11 @@ public final class GatewayParts {
     }
 
     private Metadata openMetadata(
-            Settings.MetadataChoice choice, Peering peering, Scheduler scheduler, ClusterClock clock, Surroundings around)
+            Settings.MetadataChoice choice,
+            Peering peering,
+            Scheduler scheduler,
+            ClusterClock clock,
+            Surroundings around)
             throws InterruptedException {
         Metadata opened = own(Metadata.remote(
                 group -> around.members,

@@ -73,6 +73,7 @@ final class EveryWayTest extends AccessFixture {
         "PublishStore.append",
         "PublishStore.retain",
         "RetainedOrder.put",
+        "LateRetained.write",
         "PublishStore.retainByTime",
         "PublishStore.retainUnlessStored",
         "OwnRetainedMessages.put",

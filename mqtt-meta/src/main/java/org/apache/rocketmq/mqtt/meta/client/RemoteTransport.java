@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
-import org.apache.rocketmq.mqtt.meta.clock.ClockComparison;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +20,7 @@ import org.apache.rocketmq.mqtt.meta.client.LeaderCall.Request;
 import org.apache.rocketmq.mqtt.meta.client.MemberLink.Kind;
 import org.apache.rocketmq.mqtt.meta.client.lease.MemberFormats;
 import org.apache.rocketmq.mqtt.meta.client.lease.Transport;
+import org.apache.rocketmq.mqtt.meta.clock.ClockComparison;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Answer.RouteDelta;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;

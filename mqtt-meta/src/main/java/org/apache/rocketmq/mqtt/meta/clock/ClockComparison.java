@@ -133,8 +133,8 @@ public final class ClockComparison implements AutoCloseable {
         of.unanswered++;
         long askedAt = clock.elapsed();
         CompletionStage<?> _ = Stages.invoke(() -> members.ask(address, ClockReport.QUERY))
-                .thenApply(answer ->
-                        ClockReport.in(answer).map(report -> new Reading(report, askedAt, clock.elapsed())))
+                .thenApply(
+                        answer -> ClockReport.in(answer).map(report -> new Reading(report, askedAt, clock.elapsed())))
                 .whenComplete((reading, fault) -> scheduler.after(0, () -> {
                     asked.remove(address);
                     if (fault != null) {
@@ -181,8 +181,8 @@ public final class ClockComparison implements AutoCloseable {
 
     private void report() {
         List<String> wrong = new ArrayList<>();
-        readings.forEach((member, reading) ->
-                describe("metadata member " + member, clock.aheadMillis(reading)).ifPresent(wrong::add));
+        readings.forEach((member, reading) -> describe("metadata member " + member, clock.aheadMillis(reading))
+                .ifPresent(wrong::add));
         ofMembers = List.copyOf(wrong);
         Optional<String> own = problemOfHost();
         if (own.isPresent() && !wasWrong) {

@@ -53,7 +53,8 @@ public final class ClusterClock {
         if (Math.abs(system - elapsed - known.systemOrigin) <= TOLERANCE_MILLIS) {
             return known.origin == known.systemOrigin ? system : known.origin + elapsed;
         }
-        // The system clock has jumped, or the monotonic one stood still in a suspended machine. Only the others can tell.
+        // The system clock has jumped, or the monotonic one stood still in a suspended machine. Only the others can
+        // tell.
         if (!isJumpReported) {
             isJumpReported = true;
             jumpListener.run();
@@ -118,16 +119,21 @@ public final class ClusterClock {
     }
 
     private void set(long origin, long systemOrigin) {
-        setting = new Setting(Math.abs(systemOrigin - origin) <= TOLERANCE_MILLIS ? systemOrigin : origin, systemOrigin);
+        setting =
+                new Setting(Math.abs(systemOrigin - origin) <= TOLERANCE_MILLIS ? systemOrigin : origin, systemOrigin);
         isJumpReported = false;
     }
 
     /** Where the median of all clocks is, whatever the missing ones show. */
     private static Range medianOf(Collection<Reading> readings, int majority) {
-        long[] least =
-                readings.stream().mapToLong(each -> each.ofSystem().least()).sorted().toArray();
-        long[] most =
-                readings.stream().mapToLong(each -> each.ofSystem().most()).sorted().toArray();
+        long[] least = readings.stream()
+                .mapToLong(each -> each.ofSystem().least())
+                .sorted()
+                .toArray();
+        long[] most = readings.stream()
+                .mapToLong(each -> each.ofSystem().most())
+                .sorted()
+                .toArray();
         return new Range(least[least.length - majority], most[majority - 1]);
     }
 
@@ -146,7 +152,10 @@ public final class ClusterClock {
      * expires nothing, so it counts, unless it shows a time that has passed, as it does after a flat battery.
      */
     private static long firstOrigin(Collection<Reading> readings, int majority, long systemOrigin) {
-        if (readings.stream().filter(each -> each.ofSystem().isNear(systemOrigin)).count() >= majority) {
+        if (readings.stream()
+                        .filter(each -> each.ofSystem().isNear(systemOrigin))
+                        .count()
+                >= majority) {
             return systemOrigin;
         }
         long stored = readings.stream()

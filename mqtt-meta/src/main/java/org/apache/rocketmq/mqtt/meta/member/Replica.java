@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.member;
 
-import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.meta.clock.ClockReport;
-import org.apache.rocketmq.mqtt.meta.clock.ClusterClock;
-import org.apache.rocketmq.mqtt.meta.clock.ClockComparison;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
@@ -18,6 +15,9 @@ import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.meta.clock.ClockComparison;
+import org.apache.rocketmq.mqtt.meta.clock.ClockReport;
+import org.apache.rocketmq.mqtt.meta.clock.ClusterClock;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Entry;

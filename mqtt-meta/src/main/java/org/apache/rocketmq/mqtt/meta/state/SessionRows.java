@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
-import org.apache.rocketmq.mqtt.common.internal.topic.RestoredKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -9,6 +8,7 @@ import java.util.function.LongFunction;
 import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReservedKeys;
+import org.apache.rocketmq.mqtt.common.internal.topic.RestoredKeys;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -142,7 +142,8 @@ record SessionRows(
         if (state.received().isEmpty() || !transaction.isFromBackup(before.epoch())) {
             return state;
         }
-        boolean marks = transaction.head.uses(Feature.FORMAT_7) && !client.value().startsWith(TopicFilter.SHARED);
+        boolean marks =
+                transaction.head.uses(Feature.FORMAT_7) && !client.value().startsWith(TopicFilter.SHARED);
         List<SessionChange> changes = new ArrayList<>();
         state.received().forEach((packetId, key) -> {
             if (ReservedKeys.isReserved(key)) {

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
-import org.apache.rocketmq.mqtt.common.model.ClientEvent;
-import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections.Ended;
-import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections.Opened;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections.Ended;
+import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections.Opened;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -113,7 +113,8 @@ final class NodeRemainsTest {
         assertThat(join("dead", 1, features)).isEqualTo(Result.DONE);
         ClientEvent.Connection connection = new ClientEvent.Connection("", "::1", 1883, "5.0", 60, true, 0, 0);
         List<Opened> all = IntStream.range(0, CLIENTS)
-                .mapToObj(number -> writer.claim("dead", "c" + number, true, null).claim())
+                .mapToObj(
+                        number -> writer.claim("dead", "c" + number, true, null).claim())
                 .map(claim -> new Opened(claim.client(), claim.epoch(), "dead", connection))
                 .toList();
         writer.done("dead", new Command.AddConnections(all));
@@ -132,14 +133,17 @@ final class NodeRemainsTest {
         assertThat(Stream.concat(first.stream(), second.stream()).toList()).isEqualTo(all);
         assertThat(takeEnded()).isEmpty();
 
-        writer.done("live", new Command.RemoveConnections(first.stream().map(Opened::epoch).toList()));
+        writer.done(
+                "live",
+                new Command.RemoveConnections(first.stream().map(Opened::epoch).toList()));
         writer.now += ConnectionRows.REPORT_MILLIS;
         assertThat(takeEnded()).isEqualTo(second);
     }
 
     private List<Opened> takeEnded() {
         Result taken = writer.apply("live", new Command.TakeEndedConnections());
-        return ((Result.EndedConnections) taken).connections().stream().map(Ended::opened).toList();
+        return ((Result.EndedConnections) taken)
+                .connections().stream().map(Ended::opened).toList();
     }
 
     @Test

@@ -90,7 +90,8 @@ record FirmwareCheck(History history, Excuses excuses, Verdict verdict) {
                 "pubrel-unknown",
                 isEarlier && last.at() >= last.connection().heardByGateway,
                 // A later connection may have given the ID to a message that it never sent.
-                () -> excuses.repeats().completionLost(last.at(), release.at())
+                () -> excuses.repeats()
+                        .completionLost(last.at(), release.at())
                         .or(() -> excuses.repeats().discardedInFlight(connection, last.at()))
                         .filter(excuse -> isEarlier),
                 () -> describe(connection, release) + ", which it had completed at " + Times.text(last.at()));

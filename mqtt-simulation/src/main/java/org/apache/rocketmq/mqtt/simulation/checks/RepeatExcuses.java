@@ -74,7 +74,7 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
     }
 
     /**
- * For the PUBREL of a message that an earlier connection may have carried, and that is too old, no longer retained, or lost for good.
+     * For the PUBREL of a message that an earlier connection may have carried, and that is too old, no longer retained, or lost for good.
      *
      * @param freeSince when the client last completed a message with that ID
      */
@@ -85,7 +85,10 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
         return Excuse.DISCARDED_IN_FLIGHT.when(causes.history().messages.stream()
                 .filter(message -> message.qos == 2)
                 .filter(message -> message.mustBeDiscarded
-                        || (message.retain && freeSince == 0) || (lostAt(message) != NEVER && lostAt(message) > freeSince && isNotRestored(message, connection.accepted)))
+                        || (message.retain && freeSince == 0)
+                        || (lostAt(message) != NEVER
+                                && lostAt(message) > freeSince
+                                && isNotRestored(message, connection.accepted)))
                 .filter(message -> message.sent < connection.accepted)
                 .anyMatch(message -> earlier.stream().anyMatch(subscription -> subscription.matches(message))));
     }
@@ -130,7 +133,8 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                                 && faults.hit(ANY, first.at, first.at, Disturbance.Kind.SLAVE_AWAY));
         // Sessions skip a restored message, but a replay does not.
         boolean isNotRestored = mayPrecedeSlave
-                && (isNotRestored(message, second.at) || Objects.requireNonNull(second.connection.session).hasReplay());
+                && (isNotRestored(message, second.at)
+                        || Objects.requireNonNull(second.connection.session).hasReplay());
         return Excuse.BROKER_LOST_ENTRY
                 .when(isNotRestored && message.entryDestroyed < second.at)
                 .or(() -> Excuse.BROKER_LOST_MESSAGE.when(isNotRestored && message.destroyed))

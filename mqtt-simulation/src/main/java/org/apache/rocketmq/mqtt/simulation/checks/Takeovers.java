@@ -130,7 +130,8 @@ record Takeovers(Limits limits, Disturbances faults) {
 
     /** A gateway does not notice that its clients or the front cannot reach it, nor that its clock is wrong. */
     private static boolean isOfOneHost(Disturbance fault) {
-        return isElection(fault) || (fault.gateway() != ANY && !fault.isOneOf(CLIENTS_CUT, LINK_CUT, CLOCK_SKEW, CLOCK_OUTVOTED));
+        return isElection(fault)
+                || (fault.gateway() != ANY && !fault.isOneOf(CLIENTS_CUT, LINK_CUT, CLOCK_SKEW, CLOCK_OUTVOTED));
     }
 
     private static boolean isElection(Disturbance fault) {

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.meta;
 
-import org.apache.rocketmq.mqtt.meta.client.MemberNetwork;
-import org.apache.rocketmq.mqtt.meta.client.MemberLink;
-import org.apache.rocketmq.mqtt.meta.clock.ClockComparison;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +11,10 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
+import org.apache.rocketmq.mqtt.meta.client.MemberLink;
 import org.apache.rocketmq.mqtt.meta.client.MemberLink.Kind;
+import org.apache.rocketmq.mqtt.meta.client.MemberNetwork;
+import org.apache.rocketmq.mqtt.meta.clock.ClockComparison;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session.publish;
 
-import org.apache.rocketmq.mqtt.common.internal.topic.RestoredKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Collections;
@@ -13,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.apache.rocketmq.mqtt.common.internal.topic.ReservedKeys;
+import org.apache.rocketmq.mqtt.common.internal.topic.RestoredKeys;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.Ack;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Publish;
@@ -144,7 +144,9 @@ final class ReceivedPacketIds {
     private static boolean isAnotherMessage(String earlierKey, Publish publish) {
         Matcher parts = KEY_WITH_CHECKSUM.matcher(RestoredKeys.unmarked(earlierKey));
         boolean hasOtherContent = parts.matches() && !parts.group(1).equals(checksumOf(publish));
-        return RestoredKeys.isMarked(earlierKey) ? !publish.dup() || hasOtherContent : !publish.dup() && hasOtherContent;
+        return RestoredKeys.isMarked(earlierKey)
+                ? !publish.dup() || hasOtherContent
+                : !publish.dup() && hasOtherContent;
     }
 
     private String newKey() {
