@@ -135,6 +135,7 @@ final class OrderedSenderTest {
                         meters,
                         Duration.ofSeconds(3)),
                 List::of,
+                broker -> CompletableFuture.completedStage(null),
                 new SendBarrier(BrokerChoice.FIRST_LEVEL, loops::ofCaller),
                 delayed,
                 new PauseDetector(),
