@@ -594,7 +594,7 @@ public final class SessionDelivery {
      */
     private boolean expectsMessagesBefore(StartPoint known) {
         return awaitsRecord()
-                || (copies != null && awaitsCopies() ? copies.isReadable() : merges.expectMessagesBefore(known));
+                || ((copies != null && awaitsCopies()) ? copies.isReadable() : merges.expectMessagesBefore(known));
     }
 
     private boolean awaitsCopies() {

@@ -15,7 +15,7 @@ public record BrokerFacts(
     static final int DEFAULT_QUOTA = 20_000;
 
     /** RocketMQ's default of {@code fileReservedTime}. */
-    public static final Duration DEFAULT_RETENTION = Duration.ofHours(72);
+    public static final Duration DEFAULT_RETENTION = Duration.ofDays(3);
 
     /** A master (id 0) or slave of a broker, at {@code host:port}. */
     public record Server(String cluster, String broker, long id, String address) {
