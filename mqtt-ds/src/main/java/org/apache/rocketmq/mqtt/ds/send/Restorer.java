@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
@@ -99,7 +100,7 @@ final class Restorer implements BrokerListener {
 
     /** The messages that are lost, and not stored again yet. Any thread. */
     int waiting() {
-        return jobs.values().stream().mapToInt(job -> job.count).sum();
+        return jobs.values().stream().mapToInt(job -> job.count.get()).sum();
     }
 
     private CompletionStage<Progress> answer(Question question) {
@@ -121,7 +122,7 @@ final class Restorer implements BrokerListener {
     private final class Job {
         private final Broker broker;
         private List<Spare> lost = new ArrayList<>();
-        private volatile int count;
+        private final AtomicInteger count = new AtomicInteger();
         private long generation = -1;
         private long begunNanos;
         private volatile long movedNanos;
@@ -140,7 +141,7 @@ final class Restorer implements BrokerListener {
                 lost.addAll(further);
                 // Those of a second loss include restored ones, which are older than all that still wait.
                 lost.sort(Comparator.comparingLong(Spare::firstPlace));
-                count += further.size();
+                count.addAndGet(further.size());
                 begunNanos = cluster.host().nanos();
                 movedNanos = begunNanos;
                 storeNext();
@@ -152,7 +153,7 @@ final class Restorer implements BrokerListener {
         }
 
         Progress progress() {
-            if (count == 0) {
+            if (count.get() == 0) {
                 return Progress.DONE;
             }
             return cluster.host().nanos() - movedNanos < LONGEST_STANDSTILL.toNanos() ? Progress.BUSY : Progress.STUCK;
@@ -207,7 +208,7 @@ final class Restorer implements BrokerListener {
                     .mapToObj(round::get)
                     .toList();
             lost.addAll(0, again);
-            count -= round.size() - again.size();
+            count.addAndGet(again.size() - round.size());
             scheduler.after(again.isEmpty() ? 0 : PAUSE_MILLIS, () -> {
                 isStoring = false;
                 storeNext();

@@ -30,7 +30,7 @@ record Spare(
     private static final int OWN_BYTES = 200;
 
     long weight() {
-        return OWN_BYTES + message.weight();
+        return OWN_BYTES + (long) message.weight();
     }
 
     /** The message with the place that a broker has lost. Each log generation begins behind all earlier positions. */
