@@ -45,6 +45,7 @@ final class PluginApiTest {
             "port.LightQueues$Interest",
             "port.LightQueues$QueueListener",
             "port.Meters",
+            "model.Carried",
             "model.ClientId",
             "model.Delivery",
             "model.FormerPlace",

@@ -2,7 +2,7 @@
 /**
  * Immutable values of MQTT and of the message store. Constructors reject invalid values.
  *
- * <p>The API for plug-ins has these types, with their nested types: {@link ClientId}, {@link Delivery},
+ * <p>The API for plug-ins has these types, with their nested types: {@link Carried}, {@link ClientId}, {@link Delivery},
  * {@link FormerPlace}, {@link KnownEntry}, {@link Lifetimes}, {@link Message}, {@link MessageWindow}, {@link Payload},
  * {@link PublishProperties}, {@link Qos}, {@link QueueName}, {@link ReceiptRequest}, {@link Serial}, {@link Skipped},
  * {@link StartPoint}, {@link StoredMessage}, {@link Tenant}, {@link TopicFilter}, {@link TopicName}, {@link Unwanted}.
