@@ -140,7 +140,7 @@ final class QueueScan implements LogMerge.Queue {
     /** Starts a little early: the position may be inside a batch, and RocketMQ 4.9 finds any message of a millisecond. */
     private CompletionStage<Void> locate() {
         long start = from.at(queue.broker().name());
-        return calls.readableEnd(queue).thenCompose(last -> {
+        return calls.readableEnd(queue).thenCompose(this::rememberLastEntry).thenCompose(last -> {
             CompletionStage<Long> near;
             if (last == 0 || start == 0 || (start < 0 && from.sinceMillis() == 0)) {
                 near = CompletableFuture.completedStage(0L);
@@ -158,6 +158,24 @@ final class QueueScan implements LogMerge.Queue {
                     },
                     context.thread);
         });
+    }
+
+    /**
+     * An entry that is looked up after the first pull can be of a new queue already, which would then pass for the old one
+     * ({@code QueueScanTest#readsANewQueueFromItsStartThatIsCreatedDuringTheFirstPull}).
+     */
+    private CompletionStage<Long> rememberLastEntry(long last) {
+        if (last == 0) {
+            return CompletableFuture.completedStage(last);
+        }
+        return calls.logPositions(queue, last - 1, 1)
+                .thenApplyAsync(
+                        indexed -> {
+                            List<Long> positions = indexed.positions();
+                            known = positions.isEmpty() ? null : new KnownEntry(last - 1, positions.getFirst());
+                            return last;
+                        },
+                        context.thread);
     }
 
     /** The last message shows how far other queues are complete when they have no more: they need not be asked again. */
@@ -231,7 +249,8 @@ final class QueueScan implements LogMerge.Queue {
         } else if (checked < pulled.min()) {
             known = null; // it has expired
         }
-        return pulled.max() < offset || (before != null && known != null && !known.equals(before));
+        return pulled.max() < offset
+                || (before != null && (pulled.max() <= before.offset() || (known != null && !known.equals(before))));
     }
 
     /** Log positions stay valid, so no message is returned twice. */
