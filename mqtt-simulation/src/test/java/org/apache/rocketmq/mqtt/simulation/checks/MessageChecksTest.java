@@ -41,7 +41,7 @@ class MessageChecksTest {
     }
 
     @Test
-    void excusesOnlyTheLossOfADestroyedMessage() {
+    void excusesOnlyTheLossOfADestroyedMessageOfAGatewayThatCrashed() {
         story.subscriber("a/+", 1);
         Message message = story.publish("a/1", 1);
         story.fault(BROKER_FAILED, ANY, 5);
@@ -49,6 +49,8 @@ class MessageChecksTest {
         story.history.lost("a", message.payload(), true);
         assertThat(story.findings()).containsExactly("not-stored", "lost");
         story.history.destroyed(message.payload());
+        assertThat(story.findings()).containsExactly("not-stored", "lost");
+        story.fault(GATEWAY_CRASHED, ANY, 5);
         assertThat(story.findings()).isEmpty();
         assertThat(story.checks.judge().counts())
                 .containsEntry("lost judged", 1L)
