@@ -447,7 +447,7 @@ public final class LmqMessageStore implements MessageStore {
     /**
      * @param deduplication null if the message may be stored twice rather than lost
      * @param history null if subscribers must read the message from the broker
-     * @param getsSpare false if nobody relies on the message, or if it is made again after a loss, like the copy of a service's
+     * @param getsSpare false for QoS 0, and for a copy that its gateway makes again from the original after a loss
      */
     private Publication prepare(
             String parent,

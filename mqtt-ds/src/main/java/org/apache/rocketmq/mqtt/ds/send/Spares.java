@@ -58,7 +58,7 @@ final class Spares {
         meters.gauge("mqtt_spare_bytes", () -> bytesAt(broker -> true));
     }
 
-    /** The listener learns of a spare whose message is lost already when it is added. */
+    /** Calls the listener if a broker has lost a message before its spare is added. */
     void whenLate(Consumer<Broker> listener) {
         onLoss = listener;
     }
@@ -104,7 +104,7 @@ final class Spares {
         return room;
     }
 
-    /** The spares of a broker that is away do not count: they get no more, and would stop the messages for all others. */
+    /** Counts only brokers that answer. Otherwise one failed broker would stop the PUBACKs of all others. */
     private boolean isFull() {
         return bytesAt(Broker::answers) > mostBytes;
     }

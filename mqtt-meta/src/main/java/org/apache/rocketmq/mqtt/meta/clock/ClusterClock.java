@@ -124,7 +124,7 @@ public final class ClusterClock {
         isJumpReported = false;
     }
 
-    /** Where the median of all clocks is, whatever the missing ones show. */
+    /** The range in which the median of the members' clocks must lie, also if some have not answered. */
     private static Range medianOf(Collection<Reading> readings, int majority) {
         long[] least = readings.stream()
                 .mapToLong(each -> each.ofSystem().least())
