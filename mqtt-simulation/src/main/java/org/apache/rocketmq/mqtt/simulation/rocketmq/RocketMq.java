@@ -25,9 +25,12 @@ import org.apache.rocketmq.mqtt.simulation.net.SimNetwork;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A name server and its brokers, and what a backend service or a checker can do with them. */
 public final class RocketMq {
+    private static final Logger LOG = LoggerFactory.getLogger(RocketMq.class);
     static final String CLUSTER = "DefaultCluster";
     /** They have copies for light queues, and route requests. */
     private static final List<String> INTERNAL_TOPICS =
@@ -182,15 +185,21 @@ public final class RocketMq {
                 Lists.reverse(log).stream()
                         .filter(each -> each.offset() == target.logOffset())
                         .findFirst()
-                        .ifPresent(each -> onListed.accept(each.body()));
+                        .ifPresent(each -> {
+                            LOG.debug("{} refers to {}", message, each);
+                            onListed.accept(each.body());
+                        });
             }
-        } else if (message.queues.size() > 1) {
+            return;
+        }
+        LOG.debug("stored {}", message);
+        if (message.queues.size() > 1) {
             onListed.accept(message.body());
         }
     }
 
     void destroyed(StoredMessage lost, CommitLog remaining) {
-        world.note("destroyed: message of " + lost.topic() + " at " + lost.offset());
+        world.note("destroyed: " + lost);
         if (lost.isBrought()) {
             return;
         }

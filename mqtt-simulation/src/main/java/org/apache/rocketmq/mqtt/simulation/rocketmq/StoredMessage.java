@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.common.message.MessageDecoder;
@@ -85,6 +86,20 @@ public final class StoredMessage {
 
     String id() {
         return MessageDecoder.createMessageId(message.getStoreHost(), offset());
+    }
+
+    /** Payloads of the clients begin with their name and a semicolon. */
+    @Override
+    public String toString() {
+        String start = new String(body(), 0, Math.min(8, body().length), StandardCharsets.US_ASCII);
+        return "%s at %s:%d in %s, key %s, once %s"
+                .formatted(
+                        start.matches("(?s)\\w+;.*") ? start.substring(0, start.indexOf(';')) : "an entry",
+                        broker(),
+                        offset(),
+                        queues.stream().map(QueueKey::topic).toList(),
+                        properties().get("UNIQ_KEY"),
+                        properties().get("mqttOnce"));
     }
 
     /** The body of an answer with these messages. */
