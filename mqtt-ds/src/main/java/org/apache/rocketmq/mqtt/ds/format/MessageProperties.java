@@ -89,6 +89,9 @@ public final class MessageProperties {
     /** Set by gateways on a message of a burst: the id of the {@link Reference} that adds it to light queues. */
     public static final String REFERENCE = "mqttReference";
 
+    /** Set by gateways in a burst, from the first message of a second topic on: the place in the burst. */
+    public static final String BURST_INDEX = "mqttBurstIndex";
+
     /** Only in a {@link Reference}: the number of its messages. */
     static final String REFERENCE_SIZE = "mqttReferenceSize";
 

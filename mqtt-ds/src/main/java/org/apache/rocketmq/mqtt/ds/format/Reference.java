@@ -225,6 +225,12 @@ public record Reference(
         return MessageCodec.isFromGateway(stored) ? stored.getUserProperty(MessageProperties.REFERENCE) : null;
     }
 
+    /** The place of a message in its burst; 0 for the first messages, which the log has in their order. */
+    public static int indexIn(MessageExt stored) {
+        String index = stored.getUserProperty(MessageProperties.BURST_INDEX);
+        return index == null ? 0 : (int) Math.max(0, MessageCodec.numberIn(index, MOST));
+    }
+
     /** How many messages a stored message refers to; 0 if it is no reference. */
     public static int sizeOf(MessageExt stored) {
         String size = stored.getUserProperty(MessageProperties.REFERENCE_SIZE);

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -88,6 +89,8 @@ final class BurstWriter {
                 senders.context().nodes());
         Map<SenderKey, List<Outgoing>> bySender = new LinkedHashMap<>();
         CompletableFuture<?>[] originals = new CompletableFuture<?>[burst.size()];
+        TopicName firstTopic = burst.getFirst().original().sender().topic();
+        boolean hasSeveralTopics = false;
         for (int i = 0; i < originals.length; i++) {
             Publication.Send send = burst.get(i).original();
             // The message names its burst in place of its light queues. If this gateway ends between the two steps, the
@@ -95,6 +98,12 @@ final class BurstWriter {
             // (FailoverTest#theMessagesOfABurstNameItsReference)
             if (send.outgoing().properties.remove(MessageProperties.DISPATCH_LIST) != null) {
                 send.outgoing().properties.put(MessageProperties.REFERENCE, id);
+                // The log has the batches of several topics in any order, and another gateway may have to write the
+                // reference from it.
+                hasSeveralTopics |= !send.sender().topic().equals(firstTopic);
+                if (hasSeveralTopics) {
+                    send.outgoing().properties.put(MessageProperties.BURST_INDEX, Integer.toString(i));
+                }
             }
             bySender.computeIfAbsent(send.sender().orderKey(), first -> new ArrayList<>(1))
                     .add(send.outgoing());

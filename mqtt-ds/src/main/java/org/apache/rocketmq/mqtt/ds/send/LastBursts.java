@@ -58,7 +58,13 @@ final class LastBursts {
 
     /** A message of QoS 1 or 2 in a burst. */
     record Part(
-            String burst, String uniqueKey, TopicName topic, Qos qos, Reference.Target target, long storedAtMillis) {}
+            String burst,
+            int index,
+            String uniqueKey,
+            TopicName topic,
+            Qos qos,
+            Reference.Target target,
+            long storedAtMillis) {}
 
     /** @param end the log position at which the next generation begins */
     LastBursts(Cluster cluster, Broker broker, long end, Duration longestBurst, Set<String> livingWriters) {
@@ -198,7 +204,14 @@ final class LastBursts {
                     stored.getQueueOffset(),
                     stored.getCommitLogOffset(),
                     message.weight());
-            found.add(new Part(burst, key, message.topic(), message.qos(), target, stored.getStoreTimestamp()));
+            found.add(new Part(
+                    burst,
+                    Reference.indexIn(stored),
+                    key,
+                    message.topic(),
+                    message.qos(),
+                    target,
+                    stored.getStoreTimestamp()));
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -143,6 +144,7 @@ public final class OrphanedBursts implements Duties.Duty {
         Set<String> seen = new HashSet<>(); // a batch without an answer was sent again
         List<LastBursts.Part> parts = found.stream()
                 .filter(each -> seen.add(each.uniqueKey()))
+                .sorted(Comparator.comparingInt(LastBursts.Part::index))
                 .limit(Reference.MOST)
                 .toList();
         // A second entry would add a message to the subscriptions that have begun since the first.
@@ -160,7 +162,7 @@ public final class OrphanedBursts implements Duties.Duty {
                         ? parts.get(number).uniqueKey()
                         : reference.keyOfMessage(number, broker.name()))
                 .toList();
-        long first = broker.positionOf(parts.getFirst().target().logOffset());
+        long first = broker.positionOf(found.getFirst().target().logOffset());
         return storeIfMissing(
                 broker, reference, new Outgoing.Identity(() -> keys, StartPoint.EARLIEST.with(broker.name(), first)));
     }

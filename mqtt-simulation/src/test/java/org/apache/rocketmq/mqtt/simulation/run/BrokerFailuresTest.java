@@ -299,6 +299,22 @@ final class BrokerFailuresTest {
         assertOnlyEntriesAreLost(Duration.ofSeconds(7));
     }
 
+    /** The log has one batch for each topic. */
+    @Test
+    void aRestoredReferenceKeepsTheOrderAcrossTopics_MQTT_4_6_0_5() {
+        at(6_200, new Action.Subscribe(READER, "b/x/#", 1, List.of()));
+        at(6_300, new Action.Publish(WRITER, Content.of("b/x/0", 1)));
+        at(6_500, new Action.Leave(READER, Connection.End.DISCONNECTED, 20_000, 1));
+        at(
+                7_000,
+                new Action.Publish(
+                        WRITER, new Content(List.of("a/x/0", "b/x/0", "a/x/0", "b/x/0"), 1, Content.Option.NONE, 0)));
+        crash(8_000, 0);
+        fault(8_000, BrokerFault.FAILOVER, 5_000);
+
+        assertOnlyEntriesAreLost(Duration.ofSeconds(7));
+    }
+
     /** The master gives up on its slave after three seconds, and the gateway then acknowledges the burst. */
     @Test
     void aBurstArrivesIfASynchronousSlaveLacksItsReferenceAndItsGatewayEnds() {
@@ -375,7 +391,7 @@ final class BrokerFailuresTest {
             steps.add(lag);
             Map<String, Long> counts = assertNoFindings(replication).counts();
             steps.remove(lag);
-            assertThat(counts.keySet()).noneMatch(key -> key.equals("lost excused: BROKER_LOST_ENTRY"));
+            assertThat(counts.keySet()).noneMatch(key -> key.matches("(lost|out-of-order) excused: BROKER_LOST_ENTRY"));
             if (counts.get(Run.LOST_ENTRIES) > 0) {
                 return;
             }
