@@ -29,6 +29,9 @@ public final class LateCopies {
     /** A copy is found if the first one is at most so many messages before it in the queue. */
     static final int MOST_MESSAGES = 2_048;
 
+    /** No second attempt begins earlier: it follows a time-out or the end of a lease. */
+    private static final long LATE_MILLIS = 2_000;
+
     private static final int MOST_PER_PULL = 32;
     private static final int BYTES_OF_KEY = 150;
     private static final int BYTES_OF_RANGE = 400;
@@ -63,20 +66,20 @@ public final class LateCopies {
         }
         Range known = ranges.isEmpty() ? null : ranges.remove(End.at(queue, first));
         boolean hasKeys = false;
-        long since = OnceKeys.NEVER;
-        for (int i = 0; i < entries.size(); i++) {
-            OnceKeys once = OnceKeys.of(entries.get(i));
-            if (once != null && queue.has(entries.get(i))) {
+        Since since = Since.NEVER;
+        for (MessageExt entry : entries) {
+            Since own = Since.of(entry);
+            if (own != null && queue.has(entry)) {
                 hasKeys = true;
-                since = Math.min(since, once.since());
+                since = since.earliest(own);
             }
         }
         if (known == null && !hasKeys) {
             return NONE;
         }
-        Range range = known == null ? new Range(first, positionOf(queue, entries.get(0))) : known;
+        Range range = known == null ? new Range(first, positionOf(queue, entries.getFirst())) : known;
         End end = End.at(queue, first + entries.size());
-        return readBack(queue, range, since, Math.max(queue.lowestOffsetFrom(since), first - MOST_MESSAGES), 1)
+        return readBack(queue, range, since, Math.max(since.lowestOffsetIn(queue), first - MOST_MESSAGES), 1)
                 .thenApply(read -> {
                     Set<Long> copies = new HashSet<>();
                     entries.forEach(entry -> range.add(queue, entry, copies));
@@ -96,14 +99,15 @@ public final class LateCopies {
         if (range != null) {
             range.firstOffset = to;
             range.firstPosition = position;
+            range.firstMillis = Long.MAX_VALUE;
             range.trim(MOST_MESSAGES / 2); // a full range would not be extended back
             ranges.put(End.at(queue, to), range);
         }
     }
 
-    /** Extends a range back to a log position, but not below an offset. In a quiet queue, one entry is enough. */
-    private static CompletionStage<Void> readBack(LightQueue queue, Range range, long since, long lowest, int count) {
-        if (range.firstPosition <= since || range.firstOffset <= lowest || range.keys.size() >= MOST_MESSAGES) {
+    /** Extends a range back, but not below an offset. In a quiet queue, one entry is enough. */
+    private static CompletionStage<Void> readBack(LightQueue queue, Range range, Since since, long lowest, int count) {
+        if (since.isCoveredBy(range) || range.firstOffset <= lowest || range.keys.size() >= MOST_MESSAGES) {
             return CompletableFuture.completedStage(null);
         }
         Range before = new Range(Math.max(lowest, range.firstOffset - count), Long.MAX_VALUE);
@@ -150,6 +154,38 @@ public final class LateCopies {
                 DispatchKeys.byPosition(handler, broker.positionOf(target.logOffset()), "", broker.name()));
     }
 
+    /** The log position and the store time from which on a queue may have another copy. */
+    private record Since(long position, long millis) {
+        static final Since NEVER = new Since(OnceKeys.NEVER, Long.MAX_VALUE);
+
+        /**
+         * Null if the entry is certainly the first. The first attempt of QoS 1 has no keys, so only its times show that
+         * a later attempt may have overtaken it. A broker's clock that is ahead costs a pull.
+         */
+        static @Nullable Since of(MessageExt entry) {
+            OnceKeys once = OnceKeys.of(entry);
+            if (once != null) {
+                return new Since(once.since(), Long.MAX_VALUE);
+            }
+            boolean isLate = entry.getStoreTimestamp() - entry.getBornTimestamp() > LATE_MILLIS;
+            return isLate && MessageCodec.isFromGateway(entry)
+                    ? new Since(OnceKeys.NEVER, entry.getBornTimestamp())
+                    : null;
+        }
+
+        Since earliest(Since other) {
+            return new Since(Math.min(position, other.position), Math.min(millis, other.millis));
+        }
+
+        long lowestOffsetIn(LightQueue queue) {
+            return queue.lowestOffsetFrom(millis == Long.MAX_VALUE ? position : 0);
+        }
+
+        boolean isCoveredBy(Range range) {
+            return range.firstPosition <= position && range.firstMillis <= millis;
+        }
+    }
+
     /** @param hasKeys false if the entry does not name the key */
     private record Copy(long position, boolean hasKeys) {}
 
@@ -157,6 +193,7 @@ public final class LateCopies {
     private static final class Range {
         private long firstOffset;
         private long firstPosition;
+        private long firstMillis = Long.MAX_VALUE;
 
         /** With their latest copy; the oldest key comes first. */
         private Map<String, Copy> keys = new LinkedHashMap<>();
@@ -169,6 +206,7 @@ public final class LateCopies {
         void add(LightQueue queue, MessageExt entry, Set<Long> copies) {
             long position = positionOf(queue, entry);
             firstPosition = Math.min(firstPosition, position);
+            firstMillis = Math.min(firstMillis, entry.getStoreTimestamp());
             if (!queue.has(entry)) {
                 return;
             }
@@ -200,6 +238,7 @@ public final class LateCopies {
         void prepend(Range before) {
             firstOffset = before.firstPosition < firstPosition ? before.firstOffset : 0;
             firstPosition = Math.min(firstPosition, before.firstPosition);
+            firstMillis = Math.min(firstMillis, before.firstMillis);
             before.keys.putAll(keys);
             keys = before.keys;
         }

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The entry at offset n has the log position 100 n. */
+/** The entry at offset n has the log position 100 n, and was stored after n seconds. */
 final class LateCopiesTest {
     private static final QueueName QUEUE = new QueueName("%LMQ%t");
     private static final Message MESSAGE =
@@ -52,6 +53,7 @@ final class LateCopiesTest {
             scheduler,
             meters);
     private final Map<Integer, MessageCodec.Encoded> contents = new ConcurrentHashMap<>();
+    private final Map<Long, Long> sentAt = new ConcurrentHashMap<>();
     private final AtomicInteger pulls = new AtomicInteger();
     private final RecentBursts bursts = new RecentBursts();
     private volatile long firstKept;
@@ -65,7 +67,7 @@ final class LateCopiesTest {
                 .endsAt(100_000)
                 .answers(RequestCode.PULL_MESSAGE, request -> {
                     pulls.incrementAndGet();
-                    return new ScriptedQueue(positions, firstKept, List.of(QUEUE.value()), contents)
+                    return new ScriptedQueue(positions, firstKept, List.of(QUEUE.value()), contents, this::setTimes)
                             .pulled(ScriptedQueue.askedBy(request));
                 });
         cluster.start(60_000).toCompletableFuture().get(20, SECONDS);
@@ -77,6 +79,12 @@ final class LateCopiesTest {
                 bursts,
                 new LateCopies(),
                 QueueReader.Replication.NOT_AWAITED);
+    }
+
+    private void setTimes(MessageExt entry) {
+        long offset = entry.getQueueOffset();
+        entry.setStoreTimestamp(1_000 * offset);
+        entry.setBornTimestamp(1_000 * sentAt.getOrDefault(offset, offset));
     }
 
     @AfterEach
@@ -141,6 +149,16 @@ final class LateCopiesTest {
         contents.put(2, MessageCodec.encode(MESSAGE, "a"));
 
         assertThat(delivered(0, 3)).containsExactly(0L, 100L);
+    }
+
+    @Test
+    void aReaderThatStartsAtALateFirstAttemptReadsBackToItsSend() throws Exception {
+        store(85, 0, "a");
+        contents.put(90, MessageCodec.encode(MESSAGE, "a"));
+        sentAt.put(90L, 80L);
+
+        assertThat(delivered(90, 2)).containsExactly(9_100L);
+        assertThat(pulls).hasValue(3);
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -27,9 +28,19 @@ import org.apache.rocketmq.remoting.protocol.header.PullMessageResponseHeader;
  * @param firstKept the messages before this offset have expired
  * @param names all light queues that have these messages
  * @param contents of some messages, by offset
+ * @param change gets each message before it is encoded
  */
 public record ScriptedQueue(
-        List<Long> entries, long firstKept, List<String> names, Map<Integer, MessageCodec.Encoded> contents) {
+        List<Long> entries,
+        long firstKept,
+        List<String> names,
+        Map<Integer, MessageCodec.Encoded> contents,
+        Consumer<MessageExt> change) {
+
+    public ScriptedQueue(
+            List<Long> entries, long firstKept, List<String> names, Map<Integer, MessageCodec.Encoded> contents) {
+        this(entries, firstKept, names, contents, message -> {});
+    }
 
     public ScriptedQueue(List<Long> entries, long firstKept, List<String> names) {
         this(entries, firstKept, names, Map.of());
@@ -103,6 +114,7 @@ public record ScriptedQueue(
         }
         message.setBornHost(new InetSocketAddress("127.0.0.1", 1));
         message.setStoreHost(new InetSocketAddress("127.0.0.1", 1));
+        change.accept(message);
         try {
             return MessageDecoder.encode(message, false);
         } catch (Exception e) {
