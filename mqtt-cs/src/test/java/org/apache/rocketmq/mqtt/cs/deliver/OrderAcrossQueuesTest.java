@@ -356,6 +356,30 @@ final class OrderAcrossQueuesTest {
                 .containsExactly("SUBACK 1 [1]", "PUBLISH q1 id=" + (isAcknowledged ? 1 : 2) + " c/1 new");
     }
 
+    @Test
+    void anUnfinishedSubscriptionRepeatsNothingWhileTheBrokerIsAway() {
+        gateway.connect("other").subscribe("c/1", 0);
+        client.subscribe("c/#", 1);
+        fakes.known = fakes.store.recentPoint();
+        gateway.store("c/1", "old", 1);
+        client.send(pubAck(1));
+        client.drop();
+        fakes.brokersHaveFailed = true;
+        client = connect();
+        fakes.starts.shut();
+        client.send(Bytes.subscribe(1, "c/1", 1));
+        fakes.endsAreUnknown = true;
+        client.drop();
+        gateway.pass(Duration.ofSeconds(1));
+        fakes.starts.open();
+        fakes.endsAreUnknown = false;
+
+        client = connect();
+        gateway.store("c/1", "new", 1);
+
+        assertThat(client.received()).containsExactly("CONNACK 0 present", "PUBLISH q1 id=1 c/1 new");
+    }
+
     /** Returns the log position of the message. */
     private long makeRoomForAMessageThatOneFilterMustFetch(List<String> both, String behind) {
         both.forEach(filter -> client.subscribe(filter, 2));

@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -235,16 +236,15 @@ public final class Subscriptions {
                 continue; // a stored subscription is never refused
             }
             if (!subscription.isStored()) { // a position that was written before stays
-                context.writer()
-                        .add(subscription.change(
-                                context.queues(),
-                                subscription.unfinishedStart(
-                                        context.queues(), context.node().host().millis())));
+                StartPoint from = subscription.unfinishedStart(
+                        context.queues(), context.node().host().millis());
                 if (!subscription.isDelivering()
                         && !subscription.filter.isShared()
                         && subscription.replayFrom == null) {
                     unstarted.add(subscription.filter);
+                    from = context.delivery().behindSent(from);
                 }
+                context.writer().add(subscription.change(context.queues(), from));
             }
             // The retained messages were not read yet, and the client may not subscribe again. So the next connection
             // sends them. (RetainedAfterReconnectTest#aSubscriptionWithoutASubackGetsThemToo)
