@@ -14,6 +14,7 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
@@ -119,7 +120,16 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
                         && (connection.gateway != ANY || cannotMove(from, to))))
                 .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(from, to)))
                 .or(() -> Excuse.LEASE_LOST.when(causes.hasLostLease(connection, from, to)))
+                .or(() -> Excuse.ISOLATED.when(reachesNothing(connection, to)))
                 .or(() -> openRequest(connection, to));
+    }
+
+    /** Such a gateway closes its clients also if the metadata has no majority to end its lease. */
+    private boolean reachesNothing(Connection connection, long to) {
+        return LongStream.of(to - causes.lease(), to)
+                .allMatch(at -> faults.hit(connection, at, at, META_CUT)
+                        && faults.hit(connection, at, at, Disturbance.Kind.BROKER_FAILED)
+                        && causes.mayBeIsolated(connection.gateway, at, at));
     }
 
     /** A packet that cannot be finished closes its connection in the end. The will and a DISCONNECT wait behind it. */

@@ -2,6 +2,8 @@
 package org.apache.rocketmq.mqtt.simulation.faults;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import org.apache.rocketmq.mqtt.simulation.checks.Disturbance;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
@@ -13,6 +15,9 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
  */
 public record ClockFault(Duration at, Target target, Duration jump, int driftPerMille, Duration lasts)
         implements Fault {
+    /** A run must heal in time. */
+    private static final Duration LONGEST_TRACE = Duration.ofMinutes(1);
+
     @Override
     public void inject(Cluster cluster, FaultLog log) {
         Machine machine = target.machines(cluster).get(0);
@@ -25,7 +30,13 @@ public record ClockFault(Duration at, Target target, Duration jump, int driftPer
         Disturbance.Kind kind = driftPerMille == 0 && isOutvoted(cluster, machine)
                 ? Disturbance.Kind.CLOCK_OUTVOTED
                 : Disturbance.Kind.CLOCK_SKEW;
-        log.add(kind, target.gatewayOrAny(), Disturbance.ANY, lasts);
+        // The store times of a broker stay in the future when its clock is right again.
+        boolean leavesTimes = target.role() == Target.Role.MASTER && jump.isPositive();
+        log.add(
+                kind,
+                target.gatewayOrAny(),
+                Disturbance.ANY,
+                leavesTimes ? lasts.plus(Collections.min(List.of(jump, LONGEST_TRACE))) : lasts);
     }
 
     /** Gateways and members take the time of most members, and a front needs none. Brokers keep their own. */
