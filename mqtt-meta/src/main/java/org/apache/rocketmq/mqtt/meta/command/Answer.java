@@ -184,6 +184,8 @@ public sealed interface Answer {
 
     record Epochs(List<Long> epochs) implements Answer {}
 
+    record Flag(boolean isSet) implements Answer {}
+
     record QuotaPage(Quotas.Page page) implements Answer {}
 
     record QuotaRefusals(List<Quotas.Refused> refusals) implements Answer {}

@@ -341,6 +341,7 @@ public final class MetaCodec {
             .add(22, Query.ListLeavingRetained.class, FLAG, TEXT.optional())
             .add(23, Query.FindLeavingRetained.class, TOPIC)
             .add(24, Query.WhichWillsAreDue.class, Codec.ASCENDING)
+            .add(25, Query.MayHaveEndedConnections.class)
             .versionedCodec();
 
     private static final Codec<Node> NODE = record(Node.class, TEXT, TEXT, I64);
@@ -393,6 +394,7 @@ public final class MetaCodec {
             .add(17, Answer.FoundRoutes.class, ROUTE.list(), NUMBER)
             .add(18, Answer.LeavingPage.class, LEAVING_RETAINED.list(), TEXT.optional())
             .add(19, Answer.Epochs.class, Codec.ASCENDING)
+            .add(20, Answer.Flag.class, FLAG)
             .versionedCodec();
 
     public static final Codec<Entry> ENTRY =

@@ -101,6 +101,9 @@ public sealed interface Query {
     /** Returns {@link Answer.Epochs}: those of the ascending epochs whose wills are due to any node. */
     record WhichWillsAreDue(List<Long> epochs) implements Query {}
 
+    /** Returns {@link Answer.Flag}: false if {@link Command.TakeEndedConnections} would certainly return none. */
+    record MayHaveEndedConnections() implements Query {}
+
     /** The last changes of a claim that ended after it was fenced. Returns {@link Answer.LateEnd}. */
     record FindLateEnd(long epoch) implements Query {}
 

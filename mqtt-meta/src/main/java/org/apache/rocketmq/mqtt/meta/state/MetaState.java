@@ -170,7 +170,7 @@ public final class MetaState implements AutoCloseable {
         }
         return whileOpen(() -> {
             StateHeader now = head;
-            return new QueryHandler(store, changes, progress, lateEnds, now, nodesOf(now)).answer(query);
+            return new QueryHandler(store, changes, progress, lateEnds, earliest, now, nodesOf(now)).answer(query);
         });
     }
 

@@ -34,6 +34,7 @@ record QueryHandler(
         RecentChanges recent,
         ProgressLog progress,
         RecentLateEnds lateEnds,
+        EarliestTimes earliest,
         StateHeader head,
         DecodedNodes nodes) {
 
@@ -53,6 +54,7 @@ record QueryHandler(
                 new Answer.Epochs(which.epochs().stream()
                         .filter(epoch -> store.get(Table.DUE, Keys.of(epoch)) != null)
                         .toList());
+            case Query.MayHaveEndedConnections _ -> new Answer.Flag(earliest.of(Keys.BY_UNREPORTED_END) <= head.clock);
             case Query.FindLateEnd find -> new Answer.LateEnd(lateEnds.find(find.epoch()));
             case Query.Status _ ->
                 new Answer.StatusCounts(

@@ -157,6 +157,7 @@ final class MetaCodecTest {
                 new Query.ListLeavingRetained(true, "t"),
                 new Query.FindLeavingRetained(new TopicName("t")),
                 new Query.WhichWillsAreDue(List.of(3L, 300L)),
+                new Query.MayHaveEndedConnections(),
                 new Query.FindClient(new ClientId("é"), false),
                 new Query.FindClient(new ClientId("é"), true),
                 new Query.RouteChanges("n", -5, -1, 1, null, -1, true),
@@ -211,6 +212,7 @@ final class MetaCodecTest {
                         12),
                 new Answer.LeavingPage(List.of(), "t"),
                 new Answer.Epochs(List.of(3L, 300L)),
+                new Answer.Flag(true),
                 new Answer.ClientPage(List.of(new Answer.Client(new ClientId("c"), 7, true, 99, null, 60)), "c"));
         assertThat(answers).extracting(Object::getClass).contains(Answer.class.getPermittedSubclasses());
 
@@ -324,9 +326,9 @@ final class MetaCodecTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("entry version: 7 (expected: 1..1)");
         assertThatThrownBy(() -> MetaCodec.QUERY.decode(new byte[] {77, 1}))
-                .hasMessage("query tag: 77 (expected: 1..24)");
+                .hasMessage("query tag: 77 (expected: 1..25)");
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
-                .hasMessage("answer tag: 0 (expected: 1..19)");
+                .hasMessage("answer tag: 0 (expected: 1..20)");
         assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 99}))
                 .hasMessage("result tag: 99 (expected: 1..24)");
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -12,7 +13,10 @@ import java.util.function.ToLongFunction;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.OpenConnections;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.meta.client.stores.MetaOperations;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 
 /** Keeps each open connection in the partition that has its claim. Safe for any thread. */
@@ -72,9 +76,16 @@ public record ConnectionsOfPartitions(Partitions partitions) implements OpenConn
     @Override
     public CompletionStage<List<Ended>> takeEnded() {
         return partitions
-                .inEach(partition -> partition.meta().done(new Command.TakeEndedConnections(), Category.RETRY))
-                .thenApply(outcomes -> outcomes.stream()
-                        .flatMap(each -> ((Result.EndedConnections) each.result()).connections().stream())
-                        .toList());
+                .inEach(partition -> takeEndedIn(partition.meta()))
+                .thenApply(all -> all.stream().flatMap(List::stream).toList());
+    }
+
+    /** Asks first: usually there is none, and a command would still be written to the disks of all members. */
+    private static CompletionStage<List<Ended>> takeEndedIn(MetaOperations meta) {
+        return meta.ask(new Query.MayHaveEndedConnections())
+                .thenCompose(answer -> ((Answer.Flag) answer).isSet()
+                        ? meta.done(new Command.TakeEndedConnections(), Category.RETRY)
+                                .thenApply(taken -> ((Result.EndedConnections) taken.result()).connections())
+                        : CompletableFuture.completedStage(List.of()));
     }
 }
