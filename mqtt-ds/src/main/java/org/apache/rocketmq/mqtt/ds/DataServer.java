@@ -638,7 +638,7 @@ public final class DataServer implements AutoCloseable {
     }
 
     public EventPublisher.Stores eventStores() {
-        return new EventPublisher.Stores(cluster, topics, bookmarks, store::dispatch, retries);
+        return new EventPublisher.Stores(cluster, topics, bookmarks, store::dispatch, retries, store.spares());
     }
 
     /** For operators. */

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 
 /**
  * A broker's response to a send. The numbers are -1 if they are not known, or the message is not stored.
@@ -32,6 +33,11 @@ public record SendResponse(SendResult result, long position, long logOffset, lon
     /** Whether the broker has the message, but did not add it to its light queues in time. */
     public boolean isUnindexed() {
         return equals(NOT_INDEXED);
+    }
+
+    /** @param sentTo the log as it was known before the send, which gives the position while the log is in doubt */
+    public long presumedPosition(CommitLogState sentTo) {
+        return position < 0 ? sentTo.positionOf(logOffset) : position;
     }
 
     public boolean isStored() {

@@ -30,6 +30,7 @@ import org.apache.rocketmq.mqtt.ds.backend.TopicFollower;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.internal.Gateways;
+import org.apache.rocketmq.mqtt.ds.send.Spares;
 import org.apache.rocketmq.mqtt.ds.webhook.Webhook;
 import org.apache.rocketmq.mqtt.ds.webhook.WebhookSettings;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,12 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
 
     /** @param queues stores messages that only subscribers receive */
     public record Stores(
-            Cluster cluster, TopicDirectory topics, Bookmarks bookmarks, QueueStore queues, RetryStore retries) {}
+            Cluster cluster,
+            TopicDirectory topics,
+            Bookmarks bookmarks,
+            QueueStore queues,
+            RetryStore retries,
+            Spares spares) {}
 
     public EventPublisher(
             Settings settings,
@@ -90,8 +96,7 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
         if (settings.topic().isEmpty()) {
             return;
         }
-        EventTopic topic = new EventTopic(
-                settings.topic(), self, stores.topics(), stores.cluster().calls(), scheduler, meters);
+        EventTopic topic = new EventTopic(settings.topic(), self, stores, scheduler, meters);
         RecordedEvents recorded = new RecordedEvents(topic, connections, gateways.nodes(), scheduler::after);
         buffers.add(new EventBuffer(recorded, scheduler, meters));
         MissingEnds ends = new MissingEnds(connections, topic, mqttTopics, scheduler);

@@ -27,15 +27,18 @@ import org.apache.rocketmq.mqtt.ds.broker.SendCalls;
 import org.apache.rocketmq.mqtt.ds.broker.SendResponse;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
+import org.apache.rocketmq.mqtt.ds.send.Spare;
+import org.apache.rocketmq.mqtt.ds.send.Spares;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Stores each event as a message of a RocketMQ topic in the namespace of its tenant, those of a client in one queue and in
- * order. Repeats what a broker did not store, and may then store events twice. Safe for any thread.
+ * order. Repeats what a broker did not store or has lost, and may then store events twice. Safe for any thread.
  */
 final class EventTopic implements EventSink {
 
@@ -52,22 +55,19 @@ final class EventTopic implements EventSink {
     private final String gateway;
     private final TopicDirectory topics;
     private final SendCalls sender;
+    private final Spares spares;
     private final Retry retry;
     private final Meters.Counter stored;
     private final Meters.Counter refused;
     private final LogThrottle log;
 
-    EventTopic(
-            String topic,
-            String gateway,
-            TopicDirectory topics,
-            BrokerCalls calls,
-            Scheduler scheduler,
-            Meters meters) {
+    EventTopic(String topic, String gateway, EventPublisher.Stores stores, Scheduler scheduler, Meters meters) {
+        BrokerCalls calls = stores.cluster().calls();
         this.log = new LogThrottle(calls.host()::nanos);
         this.eventsTopic = topic;
         this.gateway = gateway;
-        this.topics = topics;
+        this.topics = stores.topics();
+        this.spares = stores.spares();
         this.sender = calls.sends();
         this.keys = calls::newKey;
         this.retry = new Retry(PAUSES, scheduler::after);
@@ -85,7 +85,9 @@ final class EventTopic implements EventSink {
 
     @Override
     public CompletionStage<Void> publish(List<ClientEvent> events) {
-        return send(events.stream().map(event -> message(event, gateway)).toList());
+        List<Message> left = new ArrayList<>(
+                events.stream().map(event -> message(event, gateway)).toList());
+        return retry.run(failures -> sendAndRemove(left)).thenCompose(stored -> spares.awaitRoom());
     }
 
     Message message(ClientEvent event, String gatewayOfClient) {
@@ -99,18 +101,15 @@ final class EventTopic implements EventSink {
         return message;
     }
 
-    private CompletionStage<Void> send(List<Message> messages) {
-        if (messages.isEmpty()) {
-            return CompletableFuture.completedStage(null);
-        }
-        List<Message> left = new ArrayList<>(messages);
-        return retry.run(failures -> sendOnce(List.copyOf(left)).thenAccept(unsent -> {
+    /** Removes the messages that need not be sent again. Fails with RETRY if some are left. */
+    private CompletionStage<Void> sendAndRemove(List<Message> left) {
+        return sendOnce(List.copyOf(left)).thenAccept(unsent -> {
             left.clear();
             left.addAll(unsent);
             if (!unsent.isEmpty()) {
                 throw new GatewayException(Category.RETRY, unsent.size() + " events are not stored");
             }
-        }));
+        });
     }
 
     /** Never fails. @return the messages that must be sent again */
@@ -210,10 +209,23 @@ final class EventTopic implements EventSink {
         List<SendCalls.Content> contents = messages.stream()
                 .map(each -> new SendCalls.Content(each.getProperties(), Payload.of(each.getBody())))
                 .toList();
-        return contents.size() == 1
-                ? sender.send(queue, contents.get(0), SEND_MILLIS).thenApply(SendResponse::result)
-                : sender.sendBatch(queue, contents, SEND_MILLIS)
-                        .thenApply(responses -> responses.get(0).result());
+        CommitLogState sentTo = queue.broker().logState();
+        CompletionStage<SendResponse> last = contents.size() == 1
+                ? sender.send(queue, contents.get(0), SEND_MILLIS)
+                : sender.sendBatch(queue, contents, SEND_MILLIS).thenApply(List::getLast);
+        return last.thenApply(response -> {
+            if (response.isStored() && queue.broker().mayLoseConfirmed()) {
+                keepSpare(queue, response.presumedPosition(sentTo), new ArrayList<>(messages));
+            }
+            return response.result();
+        });
+    }
+
+    private void keepSpare(QueueAddress queue, long position, List<Message> messages) {
+        long weight = messages.stream()
+                .mapToLong(each -> each.getBody().length + BYTES_OF_PROPERTIES)
+                .sum();
+        spares.keep(queue.broker(), new Spare.OfEvents(queue.topic(), position, weight, () -> sendAndRemove(messages)));
     }
 
     /** @return false if the messages must be sent again */

@@ -52,7 +52,7 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
         this.topic = topic;
         this.nodes = nodes;
         this.cluster = stores.cluster();
-        this.events = new EventTopic(topic, nodes.self(), stores.topics(), cluster.calls(), scheduler, meters);
+        this.events = new EventTopic(topic, nodes.self(), stores, scheduler, meters);
         this.subscribers = new SystemMessages(routes, stores.queues());
     }
 

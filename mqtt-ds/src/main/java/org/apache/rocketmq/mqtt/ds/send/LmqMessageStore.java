@@ -201,6 +201,11 @@ public final class LmqMessageStore implements MessageStore {
         return senders.context().barrier().afterHold();
     }
 
+    /** For events, which are stored beside this class. */
+    public Spares spares() {
+        return spares;
+    }
+
     /** Blocks until the acknowledged messages are safe without this gateway, or the time is over. For a planned stop. */
     public void awaitSafe(Duration limit) throws InterruptedException {
         spares.hurry();
@@ -215,7 +220,8 @@ public final class LmqMessageStore implements MessageStore {
         }
         spares.counts()
                 .forEach((broker, messages) -> LOG.warn(
-                        "broker={} has not shown that its disk and its slaves have the last {} messages, and the gateway stops",
+                        "broker={} has not shown that its disk and its slaves have the last {} messages, and the"
+                                + " gateway stops",
                         broker,
                         messages));
     }

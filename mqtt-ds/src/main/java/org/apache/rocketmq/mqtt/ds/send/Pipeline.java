@@ -50,7 +50,7 @@ record Pipeline(
      *
      * @param insists whether it goes to that broker also while new messages avoid it
      */
-    CompletionStage<Void> restore(Spare spare, Broker broker, boolean insists) {
+    CompletionStage<Void> restore(MessageSpare spare, Broker broker, boolean insists) {
         Message message = spare.lostAt(broker);
         SenderKey sender = spare.isKeptAt(broker) ? senders.senderOfCopies(message) : spare.sender();
         boolean isForServices = spare.own().isEmpty() && !senders.settings().isDispatchTopic(sender.parent());

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param sends the message under its parent topic, then copies for the light queues that it cannot name
  * @param deduplication null if the message may be stored twice rather than lost
  * @param history null if subscribers must read the message from the broker
- * @param spareProperties null if the message gets no {@link Spare}; otherwise see {@link Spare#own}
+ * @param spareProperties null if the message gets no {@link Spare}; otherwise see {@link MessageSpare#own}
  * @param done completes when the message is stored and announced
  */
 record Publication(

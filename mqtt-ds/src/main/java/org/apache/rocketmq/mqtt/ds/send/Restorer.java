@@ -20,7 +20,6 @@ import org.apache.rocketmq.mqtt.common.model.FormerPlace;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -177,7 +176,11 @@ final class Restorer implements BrokerListener {
 
         /** Completes with false if the message must be tried again. Never fails. */
         private CompletionStage<Boolean> store(Spare spare, boolean insists) {
-            return Stages.invoke(() -> pipeline.restore(spare, broker, insists)).handle((done, fault) -> {
+            CompletionStage<Void> stored = Stages.invoke(() -> switch (spare) {
+                case MessageSpare message -> pipeline.restore(message, broker, insists);
+                case Spare.OfEvents events -> events.storeAgain().get();
+            });
+            return stored.handle((done, fault) -> {
                 if (fault == null) {
                     restored.increment();
                     movedNanos = cluster.host().nanos();
@@ -185,18 +188,14 @@ final class Restorer implements BrokerListener {
                 }
                 // A new master may refuse at first what it takes later, for example until it has the access rules.
                 if (insists || GatewayException.of(fault).category() == Category.RETRY) {
-                    LOG.debug(
-                            "broker={} topic={} is not restored yet: {}",
-                            broker,
-                            spare.message().topic(),
-                            fault.toString());
+                    LOG.debug("broker={} topic={} is not restored yet: {}", broker, spare.topic(), fault.toString());
                     return false;
                 }
                 givenUp.increment();
                 LOG.error(
                         "broker={} topic={} an acknowledged message is lost: {}",
                         broker,
-                        spare.message().topic(),
+                        spare.topic(),
                         fault.toString());
                 return true;
             });
@@ -237,12 +236,11 @@ final class Restorer implements BrokerListener {
                     }));
         }
 
-        /** Gateways of the last release keep no spares, and do not know the question. */
+        /** Gateways of the last release do not know the question, and count as stuck. */
         private List<CompletionStage<Progress>> askOthers(long watched) {
             return nodes.living().stream()
                     .map(Nodes.Node::name)
-                    .filter(node ->
-                            !node.equals(nodes.self()) && !peers.hasStopped(node) && nodes.allSupport(Feature.FORMAT_7))
+                    .filter(node -> !node.equals(nodes.self()) && !peers.hasStopped(node))
                     .map(node -> peers.isLinked(node)
                             ? SERVICE.ask(peers, node, new Question(broker.name(), watched))
                                     .exceptionally(fault -> {

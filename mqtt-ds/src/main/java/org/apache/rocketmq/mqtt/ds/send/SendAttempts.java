@@ -518,7 +518,7 @@ record SendAttempts(SenderKey key, SendContext context) {
                     Stored stored = new Stored(
                             home.broker(),
                             response.position(),
-                            response.position() < 0 ? sent.log().positionOf(response.logOffset()) : response.position(),
+                            response.presumedPosition(sent.log()),
                             home.topic(),
                             home,
                             response.queueOffset(),

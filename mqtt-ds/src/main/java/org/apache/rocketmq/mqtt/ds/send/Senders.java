@@ -192,7 +192,7 @@ record Senders(
     /**
      * Keeps a stored message until it is safe, unless it needs no spare.
      *
-     * @param place see {@link Spare#place}
+     * @param place see {@link MessageSpare#place}
      */
     void keepSpare(Publication publication, Send send, Stored stored, long place) {
         Map<String, String> own = publication.spareProperties();
@@ -202,7 +202,7 @@ record Senders(
 
             spares.keep(
                     stored.broker(),
-                    new Spare(
+                    new MessageSpare(
                             publication.message(),
                             send.sender(),
                             send.queues(),

@@ -1,58 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.model.FormerPlace;
-import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
-/**
- * What a gateway keeps of an acknowledged message, to store it again if its broker loses it.
- *
- * @param queues the light queues that got it; none if another spare has its entry
- * @param key the unique key of the message in its parent topic
- * @param own further properties, which only a copy for one client has
- * @param position in the log
- * @param place the log position in its light queues. It is behind {@code position} for a message of a burst
- */
-record Spare(
-        Message message,
-        SenderKey sender,
-        List<QueueName> queues,
-        String key,
-        Map<String, String> own,
-        long position,
-        long place) {
-    /** Approximate bytes of this record, and of what only it refers to. */
-    private static final int OWN_BYTES = 200;
+/** What a gateway keeps of something that it has stored, to store it again if the broker loses it. Immutable. */
+public sealed interface Spare permits MessageSpare, Spare.OfEvents {
 
-    long weight() {
-        return OWN_BYTES + (long) message.weight();
-    }
+    /** The log position that must become safe. */
+    long place();
 
-    /** The message with the place that a broker has lost. Each log generation begins behind all earlier positions. */
-    Message lostAt(Broker broker) {
-        if (queues.isEmpty()) {
-            return message;
+    /** Gives lost spares their order. */
+    long firstPlace();
+
+    /** Approximately, in bytes. */
+    long weight();
+
+    /** For the log. */
+    String topic();
+
+    /**
+     * The spare of events or receipts that were stored with one request. They have no light queues and no order.
+     *
+     * @param storeAgain fails with RETRY if it must be called again
+     */
+    record OfEvents(String topic, long place, long weight, Supplier<CompletionStage<Void>> storeAgain)
+            implements Spare {
+        @Override
+        public long firstPlace() {
+            return place;
         }
-        long next = broker.startOfGenerationAfter(place);
-        return message.withFormerPlaces(
-                Stream.concat(message.formerPlaces().stream(), Stream.of(new FormerPlace(broker.name(), place, next)))
-                        .toList());
-    }
-
-    /** Gives lost messages their order. */
-    long firstPlace() {
-        return message.formerPlaces().isEmpty()
-                ? place
-                : message.formerPlaces().getFirst().position();
-    }
-
-    /** Whether the broker has kept the message, and lost only its entry. */
-    boolean isKeptAt(Broker broker) {
-        return !broker.isOfEarlierGeneration(position);
     }
 }

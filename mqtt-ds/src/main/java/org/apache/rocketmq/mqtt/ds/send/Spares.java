@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any thread. The scheduler owns the questions to brokers, and the acknowledgements that wait for memory.
  */
-final class Spares {
+public final class Spares {
     private static final Logger LOG = LoggerFactory.getLogger(Spares.class);
     private static final long TURN_MILLIS = 100;
     /** A question costs RocketMQ 5 about 10 ms, and only frees memory. So it is rare while there is enough. */
@@ -63,7 +63,7 @@ final class Spares {
         onLoss = listener;
     }
 
-    void keep(Broker broker, Spare spare) {
+    public void keep(Broker broker, Spare spare) {
         Watch watch = brokers.get(broker); // takes no lock
         (watch == null ? brokers.computeIfAbsent(broker, Watch::new) : watch).add(spare);
         if (broker.isOfEarlierGeneration(spare.place())) {
@@ -91,7 +91,7 @@ final class Spares {
     }
 
     /** Completes when a message may be acknowledged. Until then, the window of its client limits further messages. */
-    CompletionStage<Void> awaitRoom() {
+    public CompletionStage<Void> awaitRoom() {
         if (!isFull() && waiting.isEmpty()) {
             return ROOM;
         }

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
+import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.simulation.clients.Action;
 import org.apache.rocketmq.mqtt.simulation.clients.Clients;
@@ -28,13 +29,21 @@ import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Profile.Protocol;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
 import org.apache.rocketmq.mqtt.simulation.kernel.World;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerGroup;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A service keeps a table of online devices by the rule of docs/guides/events.md. It must agree with the API. */
 final class PresenceTest {
 
     private static final int NODES = 3;
+    private static final String EVENTS_TOPIC = "MQTT_CLIENT_EVENTS";
     private static final int FOR_GOOD = 3_600_000;
 
     /** Enough for a lease, and for the time that a gateway has to report an end. */
@@ -132,6 +141,48 @@ final class PresenceTest {
                 .isEqualTo(cluster.gateway(second).machine().name());
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"FAILOVER", "POWER_LOSS"})
+    void theTableIsRightAfterABrokerHasLostEvents(BrokerFault fault) {
+        start(new Variant(
+                List.of(new BrokerSetup(Flavour.V5, Replication.CONTROLLER_ASYNC, false, false, false)),
+                new TreeMap<>()));
+        Profile leaving = connect("leaving", 0);
+        world.runFor(Duration.ofSeconds(15));
+        List<Event> lost = new ArrayList<>();
+        cluster.rocketMq().onLost((message, isLost) -> {
+            if (message.topic().equals(EVENTS_TOPIC)) {
+                lost.add(read(message.body()));
+                events.remove(lost.getLast());
+            }
+        });
+
+        BrokerGroup broker = cluster.rocketMq().brokers().getFirst();
+        broker.inject(BrokerFault.REPLICATION_LAG, Duration.ofSeconds(1));
+        connect("coming", 1);
+        clients.perform(new Action.Leave(leaving, End.DISCONNECTED, FOR_GOOD, 0));
+        world.runFor(Duration.ofMillis(200));
+        broker.inject(fault, Duration.ofSeconds(5));
+        world.runFor(SETTLING);
+
+        assertThat(lost).extracting(Event::type).contains("connected", "disconnected");
+        assertThat(reasons(leaving)).containsExactly("disconnect");
+        assertOnline(List.of("coming"));
+    }
+
+    @Test
+    void aQuietClusterWritesNothingForPresence() {
+        start(Variant.plain());
+        connect("device", 0);
+        world.runFor(SETTLING);
+        List<Command> commands = new ArrayList<>();
+        cluster.forEachGroup(group -> group.onCommit((entry, reply) -> commands.addAll(entry.commands())));
+
+        world.runFor(SETTLING);
+
+        assertThat(commands).isNotEmpty().noneMatch(Command.TakeEndedConnections.class::isInstance);
+    }
+
     @Test
     void anOrdinaryEndIsReportedOnce() {
         start(Variant.plain());
@@ -172,7 +223,7 @@ final class PresenceTest {
         world = new World(1);
         cluster = new Cluster(world, variant.with("clientEvents", "true"));
         cluster.rocketMq().onStored(message -> {
-            if (message.topic().equals("MQTT_CLIENT_EVENTS")) {
+            if (message.topic().equals(EVENTS_TOPIC)) {
                 events.add(read(message.body()));
             }
         });
