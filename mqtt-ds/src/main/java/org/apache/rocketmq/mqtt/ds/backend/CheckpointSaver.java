@@ -20,7 +20,7 @@ final class CheckpointSaver {
     private final ShardAssignment assignment;
     private final String duty;
     private final Bookmarks bookmarks;
-    private final Function<Boolean, CompletionStage<Void>> askSlaves; // with true, gives them time
+    private final Function<Boolean, CompletionStage<Void>> askBrokers; // with true, gives their disks and slaves time
     private final Executor owner;
     private final LogThrottle warnings; // shared, since an outage of the metadata concerns all shards
     private boolean saving;
@@ -30,14 +30,14 @@ final class CheckpointSaver {
             ShardAssignment assignment,
             String duty,
             Bookmarks bookmarks,
-            Function<Boolean, CompletionStage<Void>> askSlaves,
+            Function<Boolean, CompletionStage<Void>> askBrokers,
             Executor owner,
             LogThrottle warnings) {
         this.checkpoints = checkpoints;
         this.assignment = assignment;
         this.duty = duty;
         this.bookmarks = bookmarks;
-        this.askSlaves = askSlaves;
+        this.askBrokers = askBrokers;
         this.owner = owner;
         this.warnings = warnings;
     }
@@ -51,8 +51,8 @@ final class CheckpointSaver {
 
     /** Completes on the owner's thread when the changes are stored, or the attempt has failed. */
     CompletionStage<Void> saveNow() {
-        return checkpoints.awaitSlaves()
-                ? askSlaves.apply(assignment.isOver()).thenComposeAsync(asked -> write(), owner)
+        return checkpoints.hasUnsafeCopies()
+                ? askBrokers.apply(assignment.isOver()).thenComposeAsync(asked -> write(), owner)
                 : write();
     }
 

@@ -10,7 +10,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 
 /**
  * The batches of messages that were handled last. Their copies for light queues come later in the commit log, or are at
- * another broker, so a failover can lose a copy and keep its message. Thread-safe.
+ * another broker, so a failover or a loss of power can lose a copy and keep its message. Thread-safe.
  */
 final class RecentBatches {
 
@@ -60,9 +60,9 @@ final class RecentBatches {
     }
 
     /**
-     * The first message whose copy a failover can still lose. The stored checkpoint stays before it: if this gateway
+     * The first message with a copy that one failure can still lose. The stored checkpoint stays before it: if this gateway
      * ended with the master, the next reader would not know that it must go back. See
-     * {@code RecentBatchesTest#aCopyIsUnsafeUntilASlaveHasIt}.
+     * {@code RecentBatchesTest#aCopyIsUnsafeUntilItsBrokerShowsThatItIsSafe}.
      */
     long firstWithUnsafeCopy(int queue) {
         return first(queue, (broker, mark) -> broker.mayLoseBefore(mark) || isLost(broker, mark));

@@ -97,7 +97,7 @@ final class ShardCheckpoints {
     }
 
     /** Whether the next save would stay behind a reader. */
-    boolean awaitSlaves() {
+    boolean hasUnsafeCopies() {
         return current.values().stream().anyMatch(each -> each.firstUnsafe.getAsLong() != Long.MAX_VALUE);
     }
 

@@ -70,7 +70,7 @@ final class ShardReader implements ShardAssignment {
                 this,
                 duty,
                 context.bookmarks(),
-                context.cluster()::refreshSlaves,
+                context.cluster()::refreshSafeEnds,
                 context.owner(),
                 context.pullTerms().warnings());
         ShardContext shard = new ShardContext(

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
@@ -82,7 +83,7 @@ public final class Broker {
     volatile boolean rebuildsQueues; // as the last QueueRebuildCheck found
     volatile @Nullable String outdatedMaster; // the address of a server that has shown an earlier epoch as the master
 
-    final CopiedLog copied = new CopiedLog();
+    final AtomicLong safeEnd = new AtomicLong();
 
     private final Host host;
     private final String name;
@@ -201,9 +202,9 @@ public final class Broker {
         return !slaves().isEmpty();
     }
 
-    /** Whether a failover could still lose messages before a mark, as far as {@link SlaveProgress} knows. */
+    /** Whether one failure could still lose messages before a mark, as far as {@link SafeEnd} has found. */
     public boolean mayLoseBefore(long mark) {
-        return hadSlave && mark > copied.end();
+        return mayLoseConfirmed() && mark > safeEnd.get();
     }
 
     /** Whether one failure can take messages away that the master has confirmed: a failover, or a loss of power. */

@@ -48,7 +48,7 @@ public final class BrokerCalls {
     volatile boolean givesUpMessages;
     private final BrokerAdmin admin;
     private final KeyIndex keys;
-    final SlaveProgress slaves;
+    final SafeEnds safeEnds = new SafeEnds(this);
     private final ReplyCalls replies;
     private final SendCalls sends;
     private final Markers markers;
@@ -79,7 +79,6 @@ public final class BrokerCalls {
         this.recentEnds = new RecentEnds(connections.host);
         this.blocks = new PulledBlocks(connections.host);
         this.admin = new BrokerAdmin(connections);
-        this.slaves = new SlaveProgress(admin);
         this.keys = new KeyIndex(connections, found -> owners.isInHistory(found));
         this.replies = new ReplyCalls(connections);
         this.sends = new SendCalls(connections, hooks.trials(), hooks.confirmBoundary());

@@ -381,9 +381,9 @@ public final class Cluster implements AutoCloseable {
                 .thenApply(done -> answering);
     }
 
-    /** See {@link SlaveProgress}. */
-    public CompletionStage<Void> refreshSlaves(boolean awaitsCopying) {
-        return awaitsCopying ? calls.slaves.awaitCopying(allBrokers()) : calls.slaves.refresh(allBrokers());
+    /** See {@link SafeEnds}. */
+    public CompletionStage<Void> refreshSafeEnds(boolean waits) {
+        return waits ? calls.safeEnds.awaitSafe(allBrokers()) : calls.safeEnds.refresh(allBrokers());
     }
 
     public BrokerCalls calls() {

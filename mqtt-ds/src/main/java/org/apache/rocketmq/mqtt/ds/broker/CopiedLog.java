@@ -21,9 +21,4 @@ final class CopiedLog {
             awaited = ofMaster;
         }
     }
-
-    /** For a broker that has no slave, or that shows only what its slaves have. */
-    synchronized void assume(long position) {
-        end = Math.max(end, position);
-    }
 }

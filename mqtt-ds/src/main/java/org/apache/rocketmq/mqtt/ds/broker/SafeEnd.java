@@ -70,7 +70,9 @@ public final class SafeEnd {
         long flushed = flushedIn(facts.figures, end);
         facts.copies.ifPresent(
                 all -> copied.report(broker.positionOf(all.master()), broker.positionOf(slowestOf(all))));
-        return new Answer(facts.copies.isEmpty() ? flushed : Math.min(flushed, copied.end()), broker.positionOf(end));
+        long safe = facts.copies.isEmpty() ? flushed : Math.min(flushed, copied.end());
+        broker.safeEnd.accumulateAndGet(safe, Math::max);
+        return new Answer(safe, broker.positionOf(end));
     }
 
     private long flushedIn(Map<String, String> figures, long end) {

@@ -13,14 +13,15 @@ final class RecentBatchesTest {
     private final RecentBatches recent = new RecentBatches();
 
     @Test
-    void aCopyIsUnsafeUntilASlaveHasIt() {
+    void aCopyIsUnsafeUntilItsBrokerShowsThatItIsSafe() {
+        Brokers.addSlave(Brokers.ofRocketMq(broker), "127.0.0.1:2");
         recent.add(new long[] {7}, Map.of(broker, broker.mark()), 0);
-        assertThat(recent.firstWithUnsafeCopy(0)).isEqualTo(Long.MAX_VALUE);
-
-        Brokers.addSlave(broker, "127.0.0.1:2");
-
         assertThat(recent.firstWithUnsafeCopy(0)).isEqualTo(7);
         assertThat(recent.firstWithLostCopy(0)).isEqualTo(Long.MAX_VALUE);
+
+        Brokers.isSafeBefore(broker, broker.mark());
+
+        assertThat(recent.firstWithUnsafeCopy(0)).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test

@@ -73,6 +73,16 @@ public final class Brokers {
         broker.outage.update(Outage::end);
     }
 
+    /** The broker has told its version. */
+    public static Broker ofRocketMq(Broker broker) {
+        broker.isRocketMq = true;
+        return broker;
+    }
+
+    public static void isSafeBefore(Broker broker, long position) {
+        broker.safeEnd.set(position);
+    }
+
     public static void moveTo(Broker broker, String master) {
         broker.moveTo(master);
     }

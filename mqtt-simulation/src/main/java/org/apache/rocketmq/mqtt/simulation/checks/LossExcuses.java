@@ -65,10 +65,11 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
                 && causes.clocks(0, message.due()).isEmpty();
     }
 
-    /** After a power loss, only the gateway that has stored an entry restores it. */
+    /** After a power loss, only the gateway that has stored an entry restores it. Any reader of a service's topic does. */
     private boolean lacksRestorer(Message message) {
         long to = message.lastEntryDestroyed;
-        return faults.hit(Disturbance.ANY, message.due(), to, Disturbance.Kind.BROKER_LOST_POWER)
+        return message.origin != Message.Origin.SERVICE
+                && faults.hit(Disturbance.ANY, message.due(), to, Disturbance.Kind.BROKER_LOST_POWER)
                 && causes.hitPublisher(message, message.due(), to + Causes.RESTORE_TIME, GATEWAY_CRASHED, GATEWAY_ENDED)
                 && causes.lacksSpare(message, to);
     }

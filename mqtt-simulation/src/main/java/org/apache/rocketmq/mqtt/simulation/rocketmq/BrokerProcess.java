@@ -115,14 +115,19 @@ final class BrokerProcess {
         if (seconds % 5 == 0) {
             pulls.checkHeld();
         }
-        // RocketMQ leaves less than four pages for up to ten seconds.
-        if (seconds % 5 == 0 || server.log.unflushedBytes() >= 4 * 4_096) {
-            server.log.flush();
-        }
+        flush(seconds % 5 == 0);
+        after(TimeUnit.MILLISECONDS.toNanos(500), () -> flush(false));
         if (seconds % 30 == 10) {
             register();
         }
         after(TimeUnit.SECONDS.toNanos(1), this::everySecond);
+    }
+
+    /** RocketMQ leaves less than four pages for up to ten seconds. */
+    private void flush(boolean isThorough) {
+        if (isThorough || server.log.unflushedBytes() >= 4 * 4_096) {
+            server.log.flush();
+        }
     }
 
     private void findMaster() {

@@ -380,6 +380,22 @@ final class BrokerFailuresTest {
         assertOnlyEntriesAreLost(Duration.ofSeconds(7));
     }
 
+    /** The disk gets the command while no gateway runs. Its copy is too small for a flush of its own. */
+    @Test
+    void aCommandArrivesIfItsCopyIsLostWithTheBrokersPowerAndAllGateways() {
+        at(6_500, new Action.Leave(READER, Connection.End.DISCONNECTED, 30_000, 1));
+        for (int gateway = 0; gateway < 3; gateway++) {
+            steps.add(new ServerFault(
+                    Duration.ofSeconds(7), Target.gateway(gateway), ServerFault.How.CRASH, Duration.ofMillis(13_700)));
+            crash(24_000, gateway);
+        }
+        at(7_100, new Action.Send(Content.of("a/x/0", 1)));
+        fault(24_000, BrokerFault.POWER_LOSS, 2_000);
+
+        assertThat(assertNoFindings(Replication.NONE).counts().get(Run.LOST_ENTRIES))
+                .isPositive();
+    }
+
     private void assertOnlyEntriesAreLost(Duration sent) {
         assertOnlyEntriesAreLost(sent, Replication.ASYNC_SLAVE, Duration.ofSeconds(3));
     }
