@@ -145,6 +145,14 @@ public final class Tenants {
                 : feed.catchUp().thenApply(done -> exists(tenant));
     }
 
+    /** Asks the metadata whether the tenant that a qualified name had at some time still exists. Fails with RETRY. */
+    public CompletionStage<Boolean> stillExists(String qualified, long sinceMillis) {
+        Tenant tenant = Tenant.of(qualified);
+        return tenant.isDefault() || feed == null
+                ? CompletableFuture.completedStage(exists(tenant))
+                : feed.catchUp().thenApply(done -> exists(tenant) && !predates(qualified, sinceMillis));
+    }
+
     /** The tenant of a user name of the form {@code TENANT:USER}; null if it has another form, or there is no such tenant. */
     public @Nullable Tenant ofPrefix(String user) {
         Tenant named = prefixOf(user);

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -42,6 +43,7 @@ final class LateRetained {
     private static final int OVERHEAD_BYTES = 200;
 
     private final RetainedStore store;
+    private final Tenants tenants;
     private final Counter givenUp;
     private final Host host;
     private final Map<TopicName, Waiting> waiting = new LinkedHashMap<>();
@@ -54,8 +56,9 @@ final class LateRetained {
         }
     }
 
-    LateRetained(RetainedStore store, Counter givenUp, Host host) {
+    LateRetained(RetainedStore store, Tenants tenants, Counter givenUp, Host host) {
         this.store = store;
+        this.tenants = tenants;
         this.givenUp = givenUp;
         this.host = host;
     }
@@ -106,7 +109,12 @@ final class LateRetained {
         }
         // A value of the same millisecond may be the publisher's next one.
         Origin origin = new Origin.Backend(one.atMillis - 1);
-        return Stages.invoke(() -> store.put(one.message, origin)).handle((done, fault) -> {
+        // The value of a deleted tenant would stay for ever, or reach the devices of a namesake.
+        CompletionStage<?> written = tenants.stillExists(one.message.topic().value(), one.atMillis)
+                .thenCompose(exists -> exists
+                        ? store.put(one.message, origin)
+                        : Stages.failed(Category.REFUSED, "its tenant is deleted"));
+        return written.handle((done, fault) -> {
             boolean isDone = fault == null || GatewayException.of(fault).category() != Category.RETRY;
             if (isDone && fault != null) {
                 givenUp.increment();

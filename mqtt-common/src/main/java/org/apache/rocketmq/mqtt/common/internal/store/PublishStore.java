@@ -149,7 +149,7 @@ public final class PublishStore {
         this.replies = devices.replies();
         this.replyUnwanted = discarded.apply("reply_unwanted");
         this.retainFailed = discarded.apply("retain_failed");
-        this.late = new LateRetained(order.store(), retainFailed, host);
+        this.late = new LateRetained(order.store(), devices.tenants(), retainFailed, host);
         this.hasStatistics = hasStatistics;
         this.falseFigures = discarded.apply("false_figures");
         this.willSuperseded = discarded.apply("will_superseded");
