@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
  * can see the new end before the new entries, and then takes these and all earlier ones for expired (apache/rocketmq#11495).
  * That start stays for good, but the messages are still in their topics.
  *
- * <p>Most starts are right, and a search is costly. So it needs a sign: the log has never lost its beginning, or the start
- * is behind an end that the queue had just before. Only the gateway that has caused the fault sees the latter, so it tells the
- * others in a bookmark.
+ * <p>Most starts are right, and a search is costly. So it needs a sign: the log has never lost its beginning, the start
+ * is behind an end that the queue had just before, or its entry is young. These last two signs pass, so a gateway that finds
+ * hidden entries tells the others in a bookmark.
  *
  * <p>Any thread. Owns a cache of the results.
  */
@@ -43,6 +43,9 @@ public final class HiddenEntries implements BrokerCalls.Repair {
 
     /** Followed by the names of the broker and the queue. The value is the wrong start. */
     private static final String PREFIX = "hidden/";
+
+    /** Enough for a search, and for its report to reach the other gateways. */
+    private static final long REPORT_MILLIS = 60_000;
 
     private static final int MOST_KNOWN = 10 * HiddenEntrySearch.MOST_ENTRIES;
 
@@ -97,12 +100,21 @@ public final class HiddenEntries implements BrokerCalls.Repair {
         if (positions != null) {
             return answer(queue, offset, pulled, positions);
         }
-        boolean mayBeWrong = start.offset > earlierEnd
+        boolean hasSign = start.offset > earlierEnd
                 || broker.logStart().keeps(broker.positionOf(0), broker.host().nanos())
                 || isReported(start);
-        return mayBeWrong
-                ? searches.run(() -> search(start)).thenCompose(found -> answer(queue, offset, pulled, found))
-                : CompletableFuture.completedStage(pulled);
+        return (hasSign ? CompletableFuture.completedStage(true) : isYoung(start))
+                .thenCompose(mayBeWrong -> mayBeWrong
+                        ? searches.run(() -> search(start)).thenCompose(found -> answer(queue, offset, pulled, found))
+                        : CompletableFuture.completedStage(pulled));
+    }
+
+    /** A wrong start is an entry of the write that the broker's search has met. Its report may still be on its way. */
+    private CompletionStage<Boolean> isYoung(Start start) {
+        return cluster.calls()
+                .pullUnrepaired(start.queue, start.offset, 1)
+                .thenApply(first -> first.messages().stream()
+                        .anyMatch(each -> cluster.host().millis() - each.getStoreTimestamp() < REPORT_MILLIS));
     }
 
     /** A start moves on when its own entry expires, and the report is then outdated. */
@@ -126,7 +138,8 @@ public final class HiddenEntries implements BrokerCalls.Repair {
             known.put(start, found);
             if (!found.isEmpty()) {
                 LOG.info(
-                        "queue={} offset={} RocketMQ hides {} entries before this start: they are read from their topics",
+                        "queue={} offset={} RocketMQ hides {} entries before this start: they are read from their"
+                                + " topics",
                         start.queue,
                         start.offset,
                         found.size());

@@ -45,6 +45,7 @@ final class HiddenEntriesTest {
     /** The messages of the topic, by the offsets that they have got in the light queue. */
     private volatile List<Long> inTopic = List.of(2L, 3L, 4L, START);
 
+    private volatile long storedAtMillis;
     private QueueAddress queue;
 
     @BeforeEach
@@ -104,6 +105,15 @@ final class HiddenEntriesTest {
     }
 
     @Test
+    void aYoungStartIsRepairedWithoutAReport() throws Exception {
+        storedAtMillis = cluster.host().millis();
+
+        assertThat(read(newGateway(), 2, START + 1).messages())
+                .extracting(MessageExt::getCommitLogOffset)
+                .containsExactly(logOffsetOf(2));
+    }
+
+    @Test
     void entriesThatHaveExpiredAreSkipped() throws Exception {
         inTopic = List.of(START);
 
@@ -153,12 +163,13 @@ final class HiddenEntriesTest {
         return isFound ? with(response, isOfLightQueue(request) ? offset : inTopic.get((int) offset)) : response;
     }
 
-    private static RemotingCommand with(RemotingCommand response, long entry) {
+    private RemotingCommand with(RemotingCommand response, long entry) {
         MessageExt message = new MessageExt();
         message.setTopic("t");
         message.setBody(new byte[1]);
         message.setBornHost(new InetSocketAddress("127.0.0.1", 1));
         message.setStoreHost(message.getBornHost());
+        message.setStoreTimestamp(storedAtMillis);
         message.setCommitLogOffset(logOffsetOf(entry));
         MessageAccessor.putProperty(message, MessageProperties.DISPATCH_LIST, QUEUE);
         MessageAccessor.putProperty(message, MessageConst.PROPERTY_INNER_MULTI_QUEUE_OFFSET, Long.toString(entry));
