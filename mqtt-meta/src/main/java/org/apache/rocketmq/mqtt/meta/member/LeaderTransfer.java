@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Lets another member lead in place of this one. Writes nothing to the disk, and blocks for some seconds at most. */
-record LeaderTransfer(RaftServer.Division division) {
+record LeaderTransfer(RaftServer.Division division, LeaderProof proof) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTransfer.class);
 
@@ -33,6 +33,10 @@ record LeaderTransfer(RaftServer.Division division) {
      */
     private static final Pattern NEVER_ENDS =
             Pattern.compile("COMPLETED_EXCEPTIONALLY|NULL_LOG_APPENDER|NULL_FOLLOWER");
+
+    LeaderTransfer(RaftServer.Division division) {
+        this(division, MetaStateMachine.proofOf(division));
+    }
 
     /** The followers that have answered recently; empty if this member does not lead. */
     List<String> followers() {
@@ -47,6 +51,7 @@ record LeaderTransfer(RaftServer.Division division) {
      * this for a leader that is not ready, and while the members change.
      */
     boolean to(RaftPeerId next) {
+        proof.beginTransfer();
         try {
             RaftClientReply reply = division.getRaftServer()
                     .transferLeadershipAsync(request(next))
@@ -64,6 +69,8 @@ record LeaderTransfer(RaftServer.Division division) {
             return true; // do not try another way after an interrupt
         } catch (IOException | ExecutionException | TimeoutException e) {
             LOG.info("member={} cannot transfer its leadership to {}", division.getId(), next, e);
+        } finally {
+            proof.endTransfer();
         }
         // not by the reply, because a member that accepts no connections never hears of its successor
         return !division.getInfo().isLeader();

@@ -34,6 +34,7 @@ final class LogSender extends GrpcLogAppender {
 
     LogSender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
         super(leader, state, follower);
+        MetaStateMachine.proofOf(leader).follow(follower.getId(), follower::getLastRespondedAppendEntriesSendTime);
     }
 
     private boolean isJoining() {

@@ -16,8 +16,8 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -58,6 +58,7 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Member 
     final Replica replica;
     final StateChecksums checksums;
     private final LiveState live;
+    private final LeaderProof proof;
 
     private final SystemTimes times;
 
@@ -74,8 +75,8 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Member 
 
     private volatile Supplier<List<Answer.Member>> members = List::of;
 
-    /** The role of this member in the partition; null before the start. */
-    private volatile @Nullable DivisionInfo info;
+    /** This member in the partition; null before the start. */
+    private volatile RaftServer.@Nullable Division division;
 
     /**
      * @param directory folder of the member
@@ -89,6 +90,7 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Member 
             Consumer<Throwable> failure,
             Host host) {
         this.host = host;
+        this.proof = new LeaderProof(host);
         this.snapshots = new SnapshotStorage(snapshotEvery, host);
         this.checksums = new StateChecksums(host);
         this.replica = new Replica(this, scheduler, host);
@@ -124,7 +126,7 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Member 
     public void initialize(RaftServer server, RaftGroupId partition, RaftStorage storage) throws IOException {
         getLifeCycle().startAndTransition(() -> {
             super.initialize(server, partition, storage);
-            info = server.getDivision(partition).getInfo();
+            division = server.getDivision(partition);
             backupTerm =
                     RaftLogFolder.backupTermIn(storage.getStorageDir().getRoot().toPath());
             snapshots.init(storage);
@@ -327,6 +329,30 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Member 
 
     @Override
     public CompletableFuture<Message> query(Message request) {
+        RaftServer.Division known = division;
+        return known == null || !known.getInfo().isLeader()
+                ? answer(request)
+                : proof.await(otherVoters(known), RaftSetup.LEADER_LEASE).thenCompose(leads -> answer(request));
+    }
+
+    private static List<RaftPeerId> otherVoters(RaftServer.Division division) {
+        return division.getRaftConf().getCurrentPeers().stream()
+                .map(RaftPeer::getId)
+                .filter(id -> !id.equals(division.getId()))
+                .toList();
+    }
+
+    /** Probes and clocks need no leader, and ask for no index. */
+    @Override
+    public CompletableFuture<Message> queryStale(Message request, long minIndex) {
+        return answer(request);
+    }
+
+    static LeaderProof proofOf(RaftServer.Division division) {
+        return ((MetaStateMachine) division.getStateMachine()).proof;
+    }
+
+    private CompletableFuture<Message> answer(Message request) {
         return replica.read(request.getContent().asReadOnlyByteBuffer()).thenApply(RaftMembers::message);
     }
 
@@ -337,8 +363,8 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Member 
 
     @Override
     public long leadingTerm() {
-        DivisionInfo known = info;
-        return known != null && known.isLeader() ? known.getCurrentTerm() : -1;
+        RaftServer.Division known = division;
+        return known != null && known.getInfo().isLeader() ? known.getInfo().getCurrentTerm() : -1;
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.member;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The configuration of the Raft library: elections, log, memory, snapshots and TLS. */
 public final class RaftSetup {
+    /** Well below the time for which a follower votes for no other member. */
+    static final Duration LEADER_LEASE = Duration.ofMillis(420);
+
+    private static final int SHORTEST_TIMEOUT_MILLIS = 600;
 
     /** A log file is deleted as a whole. The library keeps the last ones in the heap, at three times their size. */
     private static final SizeInBytes SEGMENT_SIZE = SizeInBytes.valueOf("1MB");
@@ -67,7 +72,8 @@ public final class RaftSetup {
         // a leader with a recent answer of a majority can answer reads itself, because no other leader can have been
         // elected since
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, true);
-        RaftServerConfigKeys.Read.setLeaderLeaseTimeoutRatio(properties, 0.7);
+        RaftServerConfigKeys.Read.setLeaderLeaseTimeoutRatio(
+                properties, (double) LEADER_LEASE.toMillis() / SHORTEST_TIMEOUT_MILLIS);
         // the state detects repeated entries itself, so the library need not remember them for long; a single
         // member gets no request twice, and the collector would copy what it remembers
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(settings.isAlone() ? 100 : 10_000));
@@ -92,7 +98,7 @@ public final class RaftSetup {
         GrpcConfigKeys.Server.setHost(properties, MetaSettings.host(settings.self()));
         GrpcConfigKeys.Server.setPort(properties, MetaSettings.port(settings.self()));
         // a follower checks once per timeout, so an election can start after up to two timeouts
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(600));
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(SHORTEST_TIMEOUT_MILLIS));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(1_100));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(200));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(800));

@@ -14,6 +14,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -50,6 +51,7 @@ final class LeaderTransferTest {
                         "getInfo",
                         () -> info));
 
-        assertThat(new LeaderTransfer(division).to(RaftPeerId.valueOf("next"))).isEqualTo(stepsDown);
+        assertThat(new LeaderTransfer(division, new LeaderProof(Host.system())).to(RaftPeerId.valueOf("next")))
+                .isEqualTo(stepsDown);
     }
 }
