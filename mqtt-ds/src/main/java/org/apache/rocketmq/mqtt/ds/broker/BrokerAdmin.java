@@ -141,7 +141,7 @@ public final class BrokerAdmin {
                 });
     }
 
-    CompletionStage<Map<String, String>> runtimeInfo(Broker broker) {
+    public CompletionStage<Map<String, String>> runtimeInfo(Broker broker) {
         return askPatiently(broker, RequestCode.GET_BROKER_RUNTIME_INFO, null)
                 .thenApply(response -> runtimeInfo(broker, response));
     }

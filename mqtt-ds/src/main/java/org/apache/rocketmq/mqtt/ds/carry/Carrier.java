@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ public final class Carrier implements Duties.Duty {
 
     private static final Logger LOG = LoggerFactory.getLogger(Carrier.class);
     private static final long TICK_MILLIS = 5_000;
+    private static final long DISK_CHECK_MILLIS = Duration.ofMinutes(1).toMillis();
 
     /** A gateway that has just started is busy with its clients. */
     private static final long FIRST_PASS_MILLIS = Duration.ofMinutes(1).toMillis();
@@ -53,7 +55,7 @@ public final class Carrier implements Duties.Duty {
             context.meters()
                     .gauge(
                             "mqtt_backlogs_at_risk",
-                            () -> risks().count(reason),
+                            () -> risks().mapToLong(each -> each.count(reason)).sum(),
                             "reason",
                             reason.name().toLowerCase(Locale.ROOT));
         }
@@ -64,6 +66,7 @@ public final class Carrier implements Duties.Duty {
         Term begun = new Term(sure);
         term = begun;
         context.scheduler().after(TICK_MILLIS, begun::tick);
+        context.scheduler().after(DISK_CHECK_MILLIS, begun::checkDisks);
     }
 
     /** The next holder need not wait: a session takes the copies of one run, and refuses those of another. */
@@ -77,14 +80,14 @@ public final class Carrier implements Duties.Duty {
         return CompletableFuture.completedStage(null);
     }
 
-    /** A sentence for each kind of old backlog that the last pass could not save. Any thread. */
+    /** A sentence for each kind of backlog that cannot be saved. Any thread. */
     public List<String> problems() {
-        return risks().texts();
+        return risks().flatMap(each -> each.texts().stream()).toList();
     }
 
-    private Risks risks() {
+    private Stream<Risks> risks() {
         Term held = term;
-        return held == null ? new Risks() : held.risks;
+        return held == null ? Stream.empty() : Stream.of(held.risks, held.disks);
     }
 
     /** Lives while this gateway holds the duty. */
@@ -94,6 +97,7 @@ public final class Carrier implements Duties.Duty {
         private long lastStartNanos = context.host().nanos();
         private long longestPauseMillis = FIRST_PASS_MILLIS;
         private volatile Risks risks = new Risks();
+        private volatile Risks disks = new Risks();
         private volatile boolean isOver;
 
         Term(BooleanSupplier sure) {
@@ -116,6 +120,19 @@ public final class Carrier implements Duties.Duty {
                     .thenAccept(this::onEnd);
         }
 
+        void checkDisks() {
+            if (!isOver) {
+                var _ = FullDisks.among(
+                                context.cluster().answering(),
+                                context.cluster().calls().admin())
+                        .thenAccept(found -> {
+                            warnOfChange(disks, found);
+                            disks = found;
+                            context.scheduler().after(DISK_CHECK_MILLIS, this::checkDisks);
+                        });
+            }
+        }
+
         private boolean isDue(List<Broker> brokers, long now) {
             return TimeUnit.NANOSECONDS.toMillis(now - lastStartNanos)
                     >= Math.min(
@@ -135,10 +152,14 @@ public final class Carrier implements Duties.Duty {
                     : all.stream().filter(each -> !away.contains(each)).toList();
         }
 
-        private void onEnd(Risks found) {
-            if (!isOver && !found.texts().equals(risks.texts())) {
+        private void warnOfChange(Risks known, Risks found) {
+            if (!isOver && !found.texts().equals(known.texts())) {
                 found.texts().forEach(text -> LOG.warn("{}", text));
             }
+        }
+
+        private void onEnd(Risks found) {
+            warnOfChange(risks, found);
             risks = found;
             longestPauseMillis = found.count(Risks.Reason.FAILED) > 0
                     ? AFTER_FAILURE_MILLIS

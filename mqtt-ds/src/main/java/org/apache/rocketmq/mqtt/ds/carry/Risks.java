@@ -8,7 +8,7 @@ import java.util.Map;
 import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 
-/** The old backlogs that one pass could not save. Owned by the scheduler's thread until the pass ends; then only read. */
+/** The backlogs that one check has found in danger. Owned by that check until it ends; then only read. */
 final class Risks {
     private static final int MOST_NAMES = 5;
 
@@ -28,6 +28,9 @@ final class Risks {
         DISK_FULL(
                 "absent clients, which get no copies while the disks are " + Destinations.FULLEST_PERCENT + " % full",
                 "Free or add space"),
+        DISK_FILLING(
+                "any receiver, because the disks of these brokers are " + FullDisks.ALERT_PERCENT + " % full",
+                "Free or add space: from 85 % on, a broker deletes messages of any age"),
         FAILED("absent clients, which could not be checked or copied", "The last failure: ");
 
         private final String receivers;
