@@ -50,6 +50,7 @@ public final class AmqpChannel {
     private boolean isBusy;
     private boolean isProceeding;
     private boolean hasClientClosed;
+    private boolean skipsRemovals;
 
     /** No further method is accepted. */
     private boolean isEnding;
@@ -142,7 +143,18 @@ public final class AmqpChannel {
         return next;
     }
 
+    private static boolean isRemoval(Method method) {
+        return method instanceof Queue.Delete
+                || method instanceof Queue.Purge
+                || method instanceof Queue.Unbind
+                || method instanceof AMQImpl.Exchange.Delete
+                || method instanceof AMQImpl.Exchange.Unbind;
+    }
+
     private void run(Command command) {
+        if (skipsRemovals && isRemoval(command.method())) {
+            return;
+        }
         CompletionStage<?> answered;
         try {
             answered = handle(command);
@@ -384,6 +396,15 @@ public final class AmqpChannel {
     /** The connection is closing, so the client must get no further frame. */
     public void mute() {
         output.mute();
+    }
+
+    /**
+     * The gateway closes the connection, so the client connects again and repeats its declarations. A removal can wait
+     * for many seconds behind messages that are being stored, and would then destroy the work of the next connection.
+     * See {@code ChannelTest#aWaitingRemovalDoesNotRunAfterTheGatewayHasClosedTheConnection}.
+     */
+    public void skipRemovals() {
+        skipsRemovals = true;
     }
 
     /** Whether closing the channel would repeat no message. */

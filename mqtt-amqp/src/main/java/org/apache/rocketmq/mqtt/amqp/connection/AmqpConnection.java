@@ -233,6 +233,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements AmqpC
         detail = error.replyText();
         context.services().meters().count(error);
         eachChannel(AmqpChannel::mute);
+        eachChannel(AmqpChannel::skipRemovals);
         writer.send(
                 0,
                 new Connection.Close(

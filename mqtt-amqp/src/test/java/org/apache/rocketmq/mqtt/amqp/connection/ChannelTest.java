@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.impl.AMQImpl.Basic;
 import com.rabbitmq.client.impl.AMQImpl.Channel;
+import com.rabbitmq.client.impl.AMQImpl.Queue;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -82,6 +83,23 @@ final class ChannelTest extends WireTestBase {
 
         assertThat(client.received()).contains("basic.deliver");
         assertThat(client.properties.get(0).getUserId()).isNull();
+    }
+
+    @Test
+    void aWaitingRemovalDoesNotRunAfterTheGatewayHasClosedTheConnection() {
+        WireClient client = gateway.connect().consume(0);
+        gateway.fakes.appends.shut();
+        client.send(Frames.publish(1, "a")).send(1, new Queue.Delete(0, "q", false, false, false));
+        client.socket.pipeline().fireUserEventTriggered(EndRequest.STOP);
+        gateway.passSeconds(3);
+        client.expect("connection.close 320");
+
+        gateway.fakes.appends.open();
+        gateway.passSeconds(1);
+
+        Queue.Declare passive = new Queue.Declare(0, "q", true, true, false, false, false, Map.of());
+        gateway.connect().send(1, passive).expect("queue.declare-ok");
+        assertThat(gateway.stored()).containsExactly("a");
     }
 
     @Test
