@@ -3,12 +3,14 @@ package org.apache.rocketmq.mqtt.ds.replay;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
@@ -35,6 +37,9 @@ final class TopicHistory {
     /** The first message creates the topic, and a broker that returns brings its queues. */
     private static final long WHILE_MISSING_MILLIS = 1_000;
 
+    /** A broker that joins the cluster gets its topics only after the name server has listed it. */
+    private static final long NEW_BROKER_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final String ALL = "*";
 
     private final ReplayContext context;
@@ -45,8 +50,10 @@ final class TopicHistory {
 
     private final Map<Broker, LogTail> tails = new HashMap<>();
     private final Set<TopicReplay> replays = new LinkedHashSet<>();
+    private final Set<Broker> knownBrokers = new HashSet<>();
     private Set<QueueAddress> listed = Set.of();
     private long refreshes;
+    private long newBrokerUntilNanos;
 
     /** The RocketMQ topic that the replays of a filter read, or the name that stands for all. */
     static String parentOf(TopicFilter filter, ParentTopics parents) {
@@ -62,6 +69,8 @@ final class TopicHistory {
     TopicHistory(ReplayContext context, String parent) {
         this.context = context;
         this.parent = parent;
+        this.newBrokerUntilNanos = context.cluster.host().nanos();
+        knownBrokers.addAll(context.cluster.expected());
     }
 
     /** The replay begins when the queues are known anew. */
@@ -99,13 +108,35 @@ final class TopicHistory {
                                     && found.stream()
                                             .anyMatch(each -> isAll(parent)
                                                     || each.topic().equals(parent));
-                            context.after(isKnown ? REFRESH_MILLIS : WHILE_MISSING_MILLIS, () -> {
-                                if (refresh == refreshes && !replays.isEmpty()) {
-                                    refresh();
-                                }
-                            });
+                            refreshAfter(isKnown ? REFRESH_MILLIS : WHILE_MISSING_MILLIS, refresh);
                         },
                         context.thread);
+    }
+
+    /**
+     * A new broker ends the wait early, because messages go there within seconds.
+     * See {@code SpreadTest#aReplayReadsANewBrokerPromptly}.
+     */
+    private void refreshAfter(long millis, long lastRefresh) {
+        context.after(WHILE_MISSING_MILLIS, () -> {
+            if (lastRefresh != refreshes || replays.isEmpty()) {
+                return;
+            }
+            if (checkForNewBroker() || millis <= WHILE_MISSING_MILLIS) {
+                refresh();
+            } else {
+                refreshAfter(millis - WHILE_MISSING_MILLIS, lastRefresh);
+            }
+        });
+    }
+
+    /** Returns whether a broker has joined the cluster recently. */
+    private boolean checkForNewBroker() {
+        long now = context.cluster.host().nanos();
+        if (knownBrokers.addAll(context.cluster.expected())) {
+            newBrokerUntilNanos = now + NEW_BROKER_NANOS;
+        }
+        return now - newBrokerUntilNanos < 0;
     }
 
     /** The pulls of a compaction topic show no positions in the commit log. */

@@ -130,6 +130,18 @@ final class SpreadTest {
     }
 
     @Test
+    void aReplayReadsANewBrokerPromptly() {
+        keys.put("refreshIntervalMs", "500");
+        at(6_900, new Action.Subscribe(READER, "$s/earliest/a/#", 1, List.of()));
+        steps.add(new LayoutChange(Duration.ofSeconds(7), LayoutChange.How.ADD_BROKER, Duration.ZERO));
+        List<String> topics =
+                DEVICES.stream().map(device -> "a/" + device + "/0").toList();
+        at(13_000, new Action.Publish(WRITER, content(topics, 1)));
+
+        assertThat(storedAt(assertNoFindings(1), 1)).isPositive();
+    }
+
+    @Test
     void theOrderOutlastsASwitchOfBrokerBy() {
         keys.remove("brokerBy");
         stream(19_000);
