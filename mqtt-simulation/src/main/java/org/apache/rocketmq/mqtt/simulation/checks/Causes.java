@@ -186,6 +186,17 @@ record Causes(History history, Limits limits, Disturbances faults) {
                 .findFirst();
     }
 
+    /**
+     * Whether the process at the other end has failed before a time, and has never answered again. A host that loses
+     * power closes no socket, so the client notices that only when it sends its next packet.
+     */
+    boolean isHalfOpen(Connection connection, long time) {
+        Disturbance.Kind kind = connection.gateway == ANY ? Disturbance.Kind.FRONT_FAILED : GATEWAY_CRASHED;
+        return connection.end != null
+                && faults.during(connection.gateway, connection.heard, time, kind)
+                        .anyMatch(fault -> fault.from() > connection.heard);
+    }
+
     /** Whether a fault has ended the lease of a connection's gateway, which had not joined again before a time. */
     boolean hasLostLease(Connection connection, long from, long to) {
         return history.leaseEnds.stream()

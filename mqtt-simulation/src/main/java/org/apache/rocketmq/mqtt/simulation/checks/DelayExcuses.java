@@ -25,7 +25,8 @@ record DelayExcuses(Disturbances faults, Causes causes) {
     Optional<Excuse> delay(Message message, Subscription subscription, Connection receiver, long from, long to) {
         return Excuse.PATH_BROKEN
                 .when(faults.hitPath(receiver, from, to)
-                        || causes.crashOf(receiver, to).isPresent())
+                        || causes.crashOf(receiver, to).isPresent()
+                        || causes.isHalfOpen(receiver, to))
                 .or(() -> Excuse.PLANNED_STOP.when(faults.hit(receiver, from, to, GATEWAY_STOPPED)))
                 .or(() -> causes.brokerAway(ANY, from, to))
                 .or(() -> message.origin == Message.Origin.SERVICE || subscription.type == Subscription.Type.REPLAY

@@ -84,9 +84,11 @@ record ProgressCheck(History history, Excuses excuses, Verdict verdict) {
     /** A member that stalls or vanishes keeps the messages that it was given. One that is away keeps those of QoS 2. */
     private boolean areReady(Message message, List<Subscription> members, long from) {
         long to = from + PROMPT;
+        Predicate<Connection> isUsable =
+                each -> each.isReceiving(from, to) && !excuses.causes().isHalfOpen(each, to);
         Predicate<Subscription> receives = member -> member.granted < from
                 && member.until() > to
-                && member.session.connections.stream().anyMatch(each -> each.isReceiving(from, to));
+                && member.session.connections.stream().anyMatch(isUsable);
         return members.stream().anyMatch(receives)
                 && members.stream()
                         .filter(member -> member.qos == 2 && member.requested < to && member.session.ended > from)

@@ -103,6 +103,27 @@ class MessageChecksTest {
     }
 
     @Test
+    void waitsForAClientThatHasNotNoticedTheEndOfTheFront() {
+        Connection client = story.connect(Profile.of("c", Profile.Protocol.MQTT3, ANY, Profile.LASTING));
+        Story.session(client).subscribe("a/+", 1, client, story.history.now()).granted = story.history.now();
+        story.fault(Disturbance.Kind.FRONT_FAILED, ANY, 2);
+        Message message = story.publish("a/1", 1);
+        story.pass(14);
+        story.deliver(message, story.reconnect(client, End.LOST, 0));
+        assertThat(story.findings()).isEmpty();
+    }
+
+    @Test
+    void waitsForAMemberThatHasNotNoticedTheEndOfItsGateway() {
+        Connection member = story.subscriber("$share/g/a/+", 1);
+        story.fault(GATEWAY_CRASHED, member.gateway, 2);
+        Message message = story.publish("a/1", 1);
+        story.pass(14);
+        story.deliver(message, story.reconnect(member, End.LOST, 0));
+        assertThat(story.findings()).isEmpty();
+    }
+
+    @Test
     void owesOldMessagesToAReplay() {
         story.publish("a/1", 1);
         story.subscriber("a/#", 1);
