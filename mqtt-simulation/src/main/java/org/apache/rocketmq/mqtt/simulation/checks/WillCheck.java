@@ -144,11 +144,17 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
                         .during(
                                 connection,
                                 // A drained connection stays open until its requests are answered.
-                                connection.isToldOfStop ? connection.opened : connection.heard,
+                                mayBeSentAway(connection) ? connection.opened : connection.heard,
                                 until,
                                 Disturbance.Kind.GATEWAY_STOPPED,
                                 Disturbance.Kind.FRONT_FAILED)
                         .anyMatch(stop -> stop.to() >= connection.opened);
+    }
+
+    /** A server of MQTT 3.1.1 sends no DISCONNECT, so its client does not learn why the gateway has closed it. */
+    private static boolean mayBeSentAway(Connection connection) {
+        return connection.isToldOfStop
+                || (!connection.client.isMqtt5() && connection.gateway != ANY && connection.end == Connection.End.LOST);
     }
 
     /** The latest time at which the cluster knows that the connection has ended. */

@@ -7,6 +7,7 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_C
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.Objects;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Connection.End;
@@ -157,6 +158,19 @@ class ConnectionChecksTest {
         next.cleanStart = true;
         next.sessionPresent = false;
         assertThat(story.findings()).containsExactly("will-missing");
+    }
+
+    @Test
+    void wantsNoWillOfAClientOfMqtt3ThatReturnsAfterALongDrain() {
+        Story drain = new Story(Duration.ofSeconds(60));
+        Connection client = drain.connect(new Profile("c", Profile.Protocol.MQTT3, 1, Profile.LASTING, 30, 20, 1, 0));
+        client.will = drain.history.newMessage(Message.Origin.WILL, "c", "a/will", 1);
+        client.will.attempt(client, client.opened);
+        drain.fault(Disturbance.Kind.GATEWAY_STOPPED, client.gateway, 1);
+        drain.pass(10);
+        drain.ping(client);
+        drain.reconnect(client, End.LOST, 0);
+        assertThat(drain.findings()).doesNotContain("will-missing");
     }
 
     @Test

@@ -23,22 +23,30 @@ final class Story {
     private long now;
     private final List<Disturbance> faults = new ArrayList<>();
     final History history = new History(() -> now += SECOND / 1000);
-    final Checks checks = new Checks(
-            history,
-            new Limits(
-                    Duration.ofSeconds(10),
-                    Duration.ofSeconds(1),
-                    Duration.ofSeconds(30),
-                    Duration.ZERO,
-                    3,
-                    1,
-                    Set.of("firstLevel"),
-                    32,
-                    20,
-                    false,
-                    false),
-            () -> faults);
+    final Checks checks;
     final Connection publisher = connect(Profile.of("publisher", Profile.Protocol.MQTT3, 0, 0));
+
+    Story() {
+        this(Duration.ZERO);
+    }
+
+    Story(Duration drainWillDelay) {
+        checks = new Checks(
+                history,
+                new Limits(
+                        Duration.ofSeconds(10),
+                        Duration.ofSeconds(1),
+                        Duration.ofSeconds(30),
+                        drainWillDelay,
+                        3,
+                        1,
+                        Set.of("firstLevel"),
+                        32,
+                        20,
+                        false,
+                        false),
+                () -> faults);
+    }
 
     void pass(int seconds) {
         now += seconds * SECOND;
