@@ -105,7 +105,7 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
         return causes.history().messages.stream()
                 .anyMatch(earlier -> earlier.qos == 2
                         && earlier.isDirect()
-                        && earlier.isSentOnlyOn(connection)
+                        && earlier.attempts.stream().anyMatch(attempt -> attempt.connection() == connection)
                         && earlier.sent < message.sent
                         && earlier.stored.isEmpty());
     }

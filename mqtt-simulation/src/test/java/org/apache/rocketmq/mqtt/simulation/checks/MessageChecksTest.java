@@ -297,6 +297,22 @@ class MessageChecksTest {
     }
 
     @Test
+    void letsATakeoverWithdrawAMessageBehindARepeatedMessageOfQos2() {
+        Connection first = story.subscriber("b/+", 1);
+        Message repeated = story.history.newMessage(Message.Origin.CLIENT, first.client.name(), "a/1", 2);
+        repeated.attempt(first, story.history.now());
+        Connection second = story.reconnect(first, End.CLOSED, 0);
+        Message later = story.history.newMessage(Message.Origin.CLIENT, first.client.name(), "a/1", 1);
+        long sent = story.history.now();
+        later.attempt(second, sent);
+        story.reconnect(second, End.DISCONNECTED, 0);
+        assertThat(story.findings()).contains("publish-ignored");
+
+        repeated.attempt(second, sent);
+        assertThat(story.findings()).doesNotContain("publish-ignored");
+    }
+
+    @Test
     void wantsADelayedMessageAtItsTime() {
         Message message = story.publish("a/1", 1);
         message.delaySeconds = 5;
