@@ -212,7 +212,7 @@ public final class UnindexedKeys {
         CompletionStage<Hashes> _ = CompletableFuture.completedFuture(end)
                 .thenCompose(Supplier::get)
                 .thenApply(Hashes::new)
-                .thenCompose(hashes -> readGaps(queue, index, hashes, hashes.from, hashes.to()))
+                .thenCompose(hashes -> readUnexpired(queue, index, hashes))
                 .whenComplete((hashes, fault) -> {
                     if (fault == null) {
                         fresh.hashes().complete(hashes);
@@ -221,6 +221,18 @@ public final class UnindexedKeys {
                     }
                 });
         return fresh.hashes();
+    }
+
+    /**
+     * The index lacks expired messages too. Without the start of the queue, their range would be halved again and
+     * again, with about a hundred pulls one after another while the publisher waits.
+     * See {@code UnindexedKeysTest#doesNotDivideARangeOfExpiredMessages}.
+     */
+    private CompletionStage<Hashes> readUnexpired(QueueAddress queue, IndexCoverage index, Hashes hashes) {
+        CompletionStage<Long> start = hashes.to() - hashes.from <= MOST_UNDIVIDED
+                ? CompletableFuture.completedStage(hashes.from)
+                : source.pull(queue, PullFilter.ALL, hashes.from, 1).thenApply(PullResponse::min);
+        return start.thenCompose(first -> readGaps(queue, index, hashes, Math.max(hashes.from, first), hashes.to()));
     }
 
     private CompletionStage<Hashes> readGaps(

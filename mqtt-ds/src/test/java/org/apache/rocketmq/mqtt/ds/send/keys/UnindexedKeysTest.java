@@ -30,6 +30,7 @@ final class UnindexedKeysTest {
             new UnindexedKeys(this::pull, new KeyScanner(this::pull, Runnable::run), Runnable::run);
     private boolean fails;
     private long logFileBytes;
+    private long expired;
     private LongPredicate isIndexed = offset -> false;
 
     @Test
@@ -60,6 +61,17 @@ final class UnindexedKeysTest {
         assertThat(find(queue, "k9200", 1)).isCompletedWithValue(Optional.of(9_200L));
         assertThat(find(queue, "k9499", 1)).isCompletedWithValue(Optional.of(9_499L));
         assertThat(pulls).as("all messages would need 500").hasSizeLessThan(60);
+    }
+
+    @Test
+    void doesNotDivideARangeOfExpiredMessages() {
+        IntStream.range(100, UnindexedKeys.RANGE).forEach(i -> stored.add("k" + i));
+        expired = 19_990;
+        logFileBytes = 1_000_000;
+
+        assertThat(find(queue, "new", 1)).isCompletedWithValue(Optional.empty());
+        assertThat(pulls).containsExactly(0L, 19_990L);
+        assertThat(find(queue, "k19990", 1)).isCompletedWithValue(Optional.of(19_990L));
     }
 
     @Test
@@ -181,11 +193,15 @@ final class UnindexedKeysTest {
             return CompletableFuture.failedStage(new IllegalStateException("no answer"));
         }
         pulls.add(offset);
+        if (offset < expired) {
+            return CompletableFuture.completedStage(
+                    new PullResponse(PullResponse.Outcome.OFFSET_MOVED, List.of(), expired, expired, stored.size()));
+        }
         int end = Math.min(stored.size(), (int) offset + max);
         List<MessageExt> messages =
                 IntStream.range((int) offset, end).mapToObj(this::message).toList();
         return CompletableFuture.completedStage(
-                new PullResponse(PullResponse.Outcome.FOUND, messages, end, 0, stored.size()));
+                new PullResponse(PullResponse.Outcome.FOUND, messages, end, expired, stored.size()));
     }
 
     private MessageExt message(int offset) {
