@@ -105,7 +105,8 @@ public final class LmqMessageStore implements MessageStore {
         SendLoops loops =
                 new SendLoops(cluster.eventLoops(), cluster.calls().sends().loop());
         this.replication = settings.awaitSlave()
-                ? new ReplicationWaiter(cluster.calls().admin()::ends, scheduler, loops.main)
+                ? new ReplicationWaiter(
+                        cluster.calls().admin()::ends, cluster.calls()::givesUpMessages, scheduler, loops.main)
                 : null;
         SendContext context = new SendContext(
                 loops,

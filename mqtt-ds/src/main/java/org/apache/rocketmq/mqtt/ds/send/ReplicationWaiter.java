@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
@@ -41,6 +42,7 @@ final class ReplicationWaiter {
     private final Executor owner;
     private final Function<Broker, CompletionStage<CommitLogEnds>> ends;
     private final Scheduler scheduler;
+    private final BooleanSupplier givesUpMessages;
 
     /** A broker is polled as long as it has an entry. */
     private final Map<Broker, Backlog> backlogs = new HashMap<>();
@@ -96,15 +98,24 @@ final class ReplicationWaiter {
         }
     }
 
-    /** @param ends asks a broker for the ends of the commit logs of its master and slaves */
-    ReplicationWaiter(Function<Broker, CompletionStage<CommitLogEnds>> ends, Scheduler scheduler, Executor owner) {
+    /**
+     * @param ends asks a broker for the ends of the commit logs of its master and slaves
+     * @param givesUpMessages whether the gateway steps back
+     */
+    ReplicationWaiter(
+            Function<Broker, CompletionStage<CommitLogEnds>> ends,
+            BooleanSupplier givesUpMessages,
+            Scheduler scheduler,
+            Executor owner) {
         this.owner = owner;
         this.ends = ends;
+        this.givesUpMessages = givesUpMessages;
         this.scheduler = scheduler;
     }
 
     /**
-     * Completes when a slave has the message at a log position. Fails with RETRY if the master goes before that.
+     * Completes when a slave has the message at a log position. Fails with RETRY if the master goes before that, or if
+     * the gateway steps back and does not reach the master.
      *
      * @param needsSlave false if the wait also ends when the master has no slave, as after a failover
      */
@@ -112,7 +123,23 @@ final class ReplicationWaiter {
         if (!needsSlave && broker.hasMaster() && !broker.hasSlave()) {
             return CompletableFuture.completedStage(null);
         }
-        return add(broker, new Waiting(broker, position, needsSlave));
+        return isHopeless(broker)
+                ? CompletableFuture.failedStage(masterAway(broker))
+                : add(broker, new Waiting(broker, position, needsSlave));
+    }
+
+    /**
+     * The master is still listed, so the wait would last until this gateway reaches it again. The publisher's later
+     * messages would stay here as long. If one has RETAIN, the writers of its topic at all gateways would wait for it.
+     * See {@code ReplicationWaiterTest#givesUpAtASilentMasterOnlyWhileTheGatewayStepsBack}.
+     */
+    private boolean isHopeless(Broker broker) {
+        return givesUpMessages.getAsBoolean() && !broker.answers();
+    }
+
+    private static GatewayException masterAway(Broker broker) {
+        return new GatewayException(
+                Category.RETRY, broker + ": its master is away, and its slaves may lack the latest messages");
     }
 
     /**
@@ -158,9 +185,8 @@ final class ReplicationWaiter {
         List<Runnable> finished = new ArrayList<>();
         List<Waiting> left = new ArrayList<>();
         for (Waiting each : backlog.messages) {
-            if (each.mayBeLost(broker)) {
-                finished.add(() -> each.copied.completeExceptionally(new GatewayException(
-                        Category.RETRY, broker + ": its master is away, and its slaves may lack the latest messages")));
+            if (each.mayBeLost(broker) || isHopeless(broker)) {
+                finished.add(() -> each.copied.completeExceptionally(masterAway(broker)));
             } else if (now != null && each.isCopied(broker, now)) {
                 copiedTo.put(broker, broker.positionOf(each.end));
                 finished.add(() -> each.copied.complete(null));

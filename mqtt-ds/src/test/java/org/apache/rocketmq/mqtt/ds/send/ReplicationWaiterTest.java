@@ -21,7 +21,9 @@ final class ReplicationWaiterTest {
     private final Broker broker = Brokers.named("broker-a");
     private CompletionStage<CommitLogEnds> ends = CompletableFuture.completedStage(new CommitLogEnds(100, 90));
     private int requests;
-    private final ReplicationWaiter replication = new ReplicationWaiter(this::ask, scheduler, Runnable::run);
+    private boolean stepsBack;
+    private final ReplicationWaiter replication =
+            new ReplicationWaiter(this::ask, () -> stepsBack, scheduler, Runnable::run);
 
     private CompletionStage<CommitLogEnds> ask(Broker unused) {
         requests++;
@@ -97,6 +99,25 @@ final class ReplicationWaiterTest {
         Brokers.remove(broker);
         scheduler.run();
         assertThatThrownBy(() -> message.getNow(null)).hasMessageContaining("is away");
+    }
+
+    @Test
+    void givesUpAtASilentMasterOnlyWhileTheGatewayStepsBack() {
+        stepsBack = true;
+        CompletableFuture<Void> message = await(80);
+        assertThat(message).as("the master answers").isNotDone();
+
+        stepsBack = false;
+        ends = CompletableFuture.failedStage(new GatewayException(Category.RETRY, "no answer"));
+        Brokers.leaveOut(broker);
+        scheduler.run();
+        assertThat(message).isNotDone();
+
+        stepsBack = true;
+        scheduler.run();
+        assertThatThrownBy(() -> message.getNow(null)).hasMessageContaining("is away");
+        assertThat(await(90)).isCompletedExceptionally();
+        assertThat(scheduler.isEmpty()).isTrue();
     }
 
     @Test

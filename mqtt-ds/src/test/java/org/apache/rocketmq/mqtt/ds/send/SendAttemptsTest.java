@@ -327,6 +327,7 @@ final class SendAttemptsTest {
                             Brokers.remove(broker);
                             return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "closed"));
                         },
+                        () -> false,
                         scheduler,
                         cluster.calls().sends().loop()));
         Outgoing message = withKey(false);
