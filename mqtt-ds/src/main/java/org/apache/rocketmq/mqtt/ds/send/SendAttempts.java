@@ -176,9 +176,14 @@ record SendAttempts(SenderKey key, SendContext context) {
      * client can move to another gateway, which searches for the message, finds nothing and stores it. Our send would
      * then be a second copy. So we connect first, and ask for the permit afterwards.
      * See {@code RepeatedMessagesTest#asksForThePermitOnlyWhenTheConnectionIsOpen_MQTT_4_3_3_2}.
+     *
+     * <p>So is a message with an unanswered send. Otherwise each failure to connect would count as a new send that may
+     * be on its way, and a gateway that steps back could not give the message up before its deadline.
+     * See {@code SendAttemptsTest#repeatsAnUnansweredSendOnlyOnAnOpenConnection}.
      */
     private boolean needsConnection(Outgoing message, QueueAddress home) {
-        return message.key != null && !context.calls().sends().isConnected(home.broker());
+        return (message.key != null || message.isUnanswered())
+                && !context.calls().sends().isConnected(home.broker());
     }
 
     private boolean takesBatches(QueueAddress home) {

@@ -306,6 +306,17 @@ final class SendAttemptsTest {
     }
 
     @Test
+    void repeatsAnUnansweredSendOnlyOnAnOpenConnection() throws Exception {
+        Outgoing message = plain();
+        message.unanswered(atA);
+        assertThat(cluster.calls().sends().isConnected(a)).isFalse();
+        serverA.beforeNextAnswer(RequestCode.GET_MAX_OFFSET, () -> clock.pass(TIMEOUT));
+
+        assertThat(failureOf(start(message))).hasMessageContaining("not sent in time");
+        assertThat(sends()).isZero();
+    }
+
+    @Test
     void aMessageWithAKeyWaitsForNoEarlierRequest_MQTT_4_3_3_2() throws Exception {
         done(start(plain()));
         serverA.ignores(RequestCode.SEND_MESSAGE_V2);
