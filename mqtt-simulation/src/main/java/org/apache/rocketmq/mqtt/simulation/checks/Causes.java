@@ -11,6 +11,7 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWA
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.INDEX_LAG;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.MISSED_WAKE_UPS;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.NAME_SERVER_FAILED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
@@ -165,11 +166,12 @@ record Causes(History history, Limits limits, Disturbances faults) {
                 .or(() -> Excuse.AWAITS_WILL.when(mayAwaitWill(connection, to)));
     }
 
-    /** The gateway of the client's last will has been without its broker or the metadata since before this connection. */
+    /** The gateway of the client's last will has been without RocketMQ or the metadata since before this connection. */
     private boolean mayAwaitWill(Connection connection, long to) {
+        Disturbance.Kind[] kinds = {BROKER_FAILED, NAME_SERVER_FAILED, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT};
         return history.connections.stream()
                 .filter(last -> last.next == connection && last.will != null)
-                .flatMap(last -> faults.during(last, to, to, BROKER_FAILED, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT))
+                .flatMap(last -> faults.during(last, to, to, kinds))
                 .anyMatch(fault -> fault.from() <= connection.accepted);
     }
 

@@ -16,6 +16,8 @@ import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Request;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConnectionChecksTest {
     private final Story story = new Story();
@@ -63,10 +65,25 @@ class ConnectionChecksTest {
         assertThat(story.findings()).containsExactly("answer-late");
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, false", "0, true"})
+    void letsAMessageWaitForAWillWhoseGatewayLacksTheNameServer(int gateway, boolean isLate) {
+        Connection client = withWill(0);
+        story.fault(Disturbance.Kind.NAME_SERVER_FAILED, gateway, 10);
+        publishSlowly(story.reconnect(client, End.CLOSED, 0));
+        assertThat(story.findings().contains("answer-late")).isEqualTo(isLate);
+    }
+
     private void declareSlowly(Connection client) {
         Request declare = client.ask("queue.declare", true, story.history.now());
         story.pass(4);
         declare.answer(story.history.now());
+    }
+
+    private void publishSlowly(Connection client) {
+        Request publish = client.ask("PUBLISH", false, story.history.now());
+        story.pass(4);
+        publish.answer(story.history.now());
     }
 
     @Test
