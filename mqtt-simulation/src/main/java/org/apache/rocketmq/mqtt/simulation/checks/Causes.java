@@ -166,12 +166,17 @@ record Causes(History history, Limits limits, Disturbances faults) {
                 .or(() -> Excuse.AWAITS_WILL.when(mayAwaitWill(connection, to)));
     }
 
-    /** The gateway of the client's last will has been without RocketMQ or the metadata since before this connection. */
+    /**
+     * The gateway of the client's last will has been without RocketMQ or the metadata since before this connection.
+     * After a crash, that can be any gateway.
+     */
     private boolean mayAwaitWill(Connection connection, long to) {
         Disturbance.Kind[] kinds = {BROKER_FAILED, NAME_SERVER_FAILED, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT};
         return history.connections.stream()
                 .filter(last -> last.next == connection && last.will != null)
-                .flatMap(last -> faults.during(last, to, to, kinds))
+                .flatMap(last -> crashOf(last, connection.accepted).isPresent()
+                        ? faults.during(ANY, to, to, kinds)
+                        : faults.during(last, to, to, kinds))
                 .anyMatch(fault -> fault.from() <= connection.accepted);
     }
 

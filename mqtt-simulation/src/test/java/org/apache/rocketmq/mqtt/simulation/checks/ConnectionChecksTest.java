@@ -74,6 +74,16 @@ class ConnectionChecksTest {
         assertThat(story.findings().contains("answer-late")).isEqualTo(isLate);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, false", "0, true"})
+    void letsAMessageWaitForAWillThatACrashHasPassedToASickGateway(int crashed, boolean isLate) {
+        Connection client = withWill(0);
+        story.fault(GATEWAY_CRASHED, crashed, 0);
+        story.fault(META_CUT, 0, 20);
+        publishSlowly(story.reconnect(client, End.LOST, 6));
+        assertThat(story.findings().contains("answer-late")).isEqualTo(isLate);
+    }
+
     private void declareSlowly(Connection client) {
         Request declare = client.ask("queue.declare", true, story.history.now());
         story.pass(4);
