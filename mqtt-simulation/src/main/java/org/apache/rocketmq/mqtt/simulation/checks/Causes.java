@@ -135,6 +135,13 @@ record Causes(History history, Limits limits, Disturbances faults) {
                                                 fault.from() + limits.lease().toNanos()))));
     }
 
+    /** A gateway that loses the metadata while a boundary is announced holds messages until the metadata answers. */
+    Optional<Excuse> lacksBoundary(Connection connection, long from, long to) {
+        return Excuse.BOUNDARY_UNKNOWN.when(faults.during(connection, from, to, META_CUT)
+                .anyMatch(cut -> faults.during(ANY, cut.from(), Math.min(cut.to(), to), BOUNDARY_CHOSEN)
+                        .anyMatch(choice -> choice.to() >= cut.from())));
+    }
+
     /** With several brokers, one whose index stands still counts as failed: its topics move. */
     boolean hasStalledIndex(long from, long to) {
         return limits.brokers() > 1 && standsStill(from, to);

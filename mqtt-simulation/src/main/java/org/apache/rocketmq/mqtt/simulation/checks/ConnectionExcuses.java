@@ -61,6 +61,7 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
                 .or(() ->
                         Excuse.NO_METADATA.when(!withMetadata.isEmpty() && faults.hit(connection, sent, to, META_CUT)))
                 .or(() -> causes.boundaryUnknown(sent, to))
+                .or(() -> causes.lacksBoundary(connection, sent, to))
                 .or(() -> earlierAttemptOpen(connection, sent, to))
                 .or(() -> newGroupWaits(connection, sent, to))
                 .or(() -> withMetadata.stream().anyMatch(each -> each.packet.matches("(queue|exchange)\\..*"))

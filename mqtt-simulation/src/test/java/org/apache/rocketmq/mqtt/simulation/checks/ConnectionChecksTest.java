@@ -84,6 +84,16 @@ class ConnectionChecksTest {
         assertThat(story.findings().contains("answer-late")).isEqualTo(isLate);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, true"})
+    void letsAMessageWaitAtAGatewayThatHasNotLearnedABoundary(int cutOff, boolean isLate) {
+        story.fault(Disturbance.Kind.BOUNDARY_CHOSEN, ANY, 1);
+        story.fault(META_CUT, cutOff, 20);
+        story.pass(7);
+        publishSlowly(story.publisher);
+        assertThat(story.findings().contains("answer-late")).isEqualTo(isLate);
+    }
+
     private void declareSlowly(Connection client) {
         Request declare = client.ask("queue.declare", true, story.history.now());
         story.pass(4);
