@@ -79,14 +79,14 @@ record DelayExcuses(Disturbances faults, Causes causes) {
                 .toList();
         return Excuse.AWAITS_OTHER_WRITER.when(!request.isPing()
                 && until - request.sent < 11 * SECOND
-                && faults.hitCluster(request.sent, until)
                 && retained.stream()
                         .filter(own -> own.acknowledged > request.sent
                                 && own.attempts.stream()
                                         .anyMatch(attempt -> attempt.connection() == request.connection))
-                        .anyMatch(own -> retained.stream()
-                                .anyMatch(other ->
-                                        other.topic.equals(own.topic) && !other.isSentOnlyOn(request.connection))));
+                        .flatMap(own -> retained.stream().filter(other -> other.topic.equals(own.topic)))
+                        .filter(other -> !other.isSentOnlyOn(request.connection))
+                        .anyMatch(other -> faults.hitCluster(request.sent, until)
+                                || causes.hitPublisher(other, request.sent, until, BROKER_FAILED)));
     }
 
     /** For a step that takes only milliseconds in a healthy cluster. */

@@ -94,6 +94,21 @@ class ConnectionChecksTest {
         assertThat(story.findings().contains("answer-late")).isEqualTo(isLate);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, false", "2, true"})
+    void letsARetainedMessageWaitForAnEarlierWriterThatLacksItsBroker(int cutOff, boolean isLate) {
+        Connection client = story.subscriber("b/+", 1);
+        story.fault(Disturbance.Kind.BROKER_FAILED, cutOff, 10);
+        story.publish("a/1", 1).retain = true;
+        Message later = story.history.newMessage(Message.Origin.CLIENT, client.client.name(), "a/1", 1);
+        later.retain = true;
+        later.attempt(client, story.history.now());
+        publishSlowly(client);
+        story.store(later);
+        later.acknowledged = story.history.now();
+        assertThat(story.findings().contains("answer-late")).isEqualTo(isLate);
+    }
+
     private void declareSlowly(Connection client) {
         Request declare = client.ask("queue.declare", true, story.history.now());
         story.pass(4);
