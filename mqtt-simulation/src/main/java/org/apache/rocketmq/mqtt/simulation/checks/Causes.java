@@ -177,7 +177,7 @@ record Causes(History history, Limits limits, Disturbances faults) {
      * The gateway of the client's last will has been without RocketMQ or the metadata since before this connection.
      * After a crash, that can be any gateway.
      */
-    private boolean mayAwaitWill(Connection connection, long to) {
+    boolean mayAwaitWill(Connection connection, long to) {
         Disturbance.Kind[] kinds = {BROKER_FAILED, NAME_SERVER_FAILED, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT};
         return history.connections.stream()
                 .filter(last -> last.next == connection && last.will != null)

@@ -167,14 +167,16 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
     /** For a message that a broker stored after a later one of its connection. */
     Optional<Excuse> storedLater(Message message, Message later) {
         long to = message.firstStored();
-        Connection next = message.attempts.get(0).connection().next;
+        Connection own = message.attempts.get(0).connection();
+        Connection next = own.next;
         return Excuse.BROKER_AWAY
                 .when(causes.hitPublisher(message, message.sent, to, BROKER_FAILED)
                         || causes.hasStalledIndex(message.sent, to))
                 .or(() -> Excuse.STORED_AFTER_RECONNECT.when(later.origin == Message.Origin.WILL
                         && next != null
                         && next.opened < to
-                        && causes.hitPublisher(message, message.sent, to, NAME_SERVER_FAILED)))
+                        && (causes.hitPublisher(message, message.sent, to, NAME_SERVER_FAILED)
+                                || (next.opened + SECOND < to && causes.mayAwaitWill(own, to)))))
                 .or(() -> Excuse.NO_METADATA.when(
                         message.qos == 2 && later.qos < 2 && causes.hitPublisher(message, message.sent, to, META_CUT)));
     }

@@ -261,6 +261,24 @@ class ConnectionChecksTest {
         assertThat(story.findings()).containsExactly("will-overtakes");
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, false", "0, true"})
+    void letsAWillOvertakeOnlyMessagesThatWaitLongForAnEarlierWill(int waitSeconds, boolean isFinding) {
+        Connection first = withWill(0);
+        story.fault(Disturbance.Kind.BROKER_FAILED, first.gateway, 10);
+        Connection second = story.reconnect(first, End.LOST, 0);
+        second.will = story.history.newMessage(Message.Origin.WILL, second.client.name(), "a/will", 1);
+        second.will.attempt(second, second.opened);
+        Message message = story.history.newMessage(Message.Origin.CLIENT, second.client.name(), "a/1", 0);
+        message.attempt(second, story.history.now());
+        story.reconnect(second, End.CLOSED, 1);
+        publishWill(second);
+        story.pass(waitSeconds);
+        publishWill(first);
+        story.store(message);
+        assertThat(story.findings().contains("will-overtakes")).isEqualTo(isFinding);
+    }
+
     @Test
     void wantsALeaseToEndInTimeUnlessTheLeaderFails() {
         story.history.leaseEnds.add(new LeaseEnd("gateway-1", 0, 11 * SECOND));
