@@ -58,7 +58,17 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
                         !hasOneLog && !areBacklog && causes.hasStalledIndex(message.sent, to)))
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed < overtaken.at))
                 .or(() -> Excuse.ROUTE_COPY.when(causes.mayBeCopy(overtaken)))
+                .or(() -> Excuse.STORED_AFTER_RECONNECT.when(moved && message.qos == 0 && wasHeldByLink(message)))
                 .or(() -> Excuse.GATEWAY_SUSPENDED.when(moved && message.qos == 0 && mayBeUnchecked(message, to)));
+    }
+
+    /** The message had left its gateway before the client connected again, and a gateway cannot take a send back. */
+    private boolean wasHeldByLink(Message message) {
+        Connection next = message.attempts.get(0).connection().next;
+        return next != null
+                && message.leftGateway < next.opened
+                && next.opened + SECOND < message.firstStored()
+                && causes.hitPublisher(message, message.leftGateway, message.leftGateway + SECOND, BROKER_FAILED);
     }
 
     /**

@@ -120,6 +120,9 @@ public final class History {
     /** A broker is about to store a copy that a gateway sent at this time. */
     public void arrives(String topic, byte[] body, long sent) {
         original(topic, body)
+                .filter(message -> message.stored.isEmpty())
+                .ifPresent(message -> message.leftGateway = sent);
+        original(topic, body)
                 .filter(message ->
                         now() - sent > Times.SECOND && message.stored.stream().anyMatch(other -> other > sent))
                 .ifPresent(message -> message.lateSends.add(sent));

@@ -40,6 +40,9 @@ public final class Message {
     /** When those copies were sent that took more than a second to their broker, and were overtaken by another. */
     public final List<Long> lateSends = new ArrayList<>();
 
+    /** When a gateway sent the copy that was stored first. */
+    public long leftGateway = NEVER;
+
     /** Those that have stored it, or a copy for light queues. */
     public final Set<String> brokers = new TreeSet<>();
 

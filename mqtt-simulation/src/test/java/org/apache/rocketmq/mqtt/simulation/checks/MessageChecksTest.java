@@ -221,6 +221,26 @@ class MessageChecksTest {
         assertThat(story.findings()).containsExactly("out-of-order");
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 1"})
+    void letsTheNextConnectionOvertakeOnlyASendThatWasOnItsWay(boolean wasOnItsWay, int findings) {
+        Connection client = story.subscriber("a/+", 0);
+        story.fault(BROKER_FAILED, 0, 10);
+        Message first = story.history.newMessage(Message.Origin.CLIENT, "publisher", "a/1", 0);
+        first.attempt(story.publisher, story.history.now());
+        story.ping(story.publisher);
+        Connection next = story.reconnect(story.publisher, End.CLOSED, 1);
+        Message second = story.history.newMessage(Message.Origin.CLIENT, "publisher", "a/1", 0);
+        second.attempt(next, story.history.now());
+        story.store(second);
+        story.deliver(second, client);
+        story.pass(2);
+        story.history.arrives("a", first.payload(), wasOnItsWay ? first.sent : story.history.now());
+        story.store(first);
+        story.deliver(first, client);
+        assertThat(story.findings()).filteredOn("out-of-order"::equals).hasSize(findings);
+    }
+
     @Test
     void acceptsTheSecondCopyOfAMessageWhoseFirstWasLostAtQos0() {
         Connection client = story.subscriber("a/1", 0);
