@@ -67,14 +67,14 @@ final class SendAttemptsTest {
     private static final String KEY = "key";
     private static final Duration TIMEOUT = Duration.ofHours(1);
     private static final String CONFIGURATION = """
-            enableLmq=true
-            enableMultiDispatch=true
-            maxMessageSize=4194304
-            sendMessageThreadPoolNums=1
-            sendThreadPoolQueueCapacity=1000000
-            osPageCacheBusyTimeOutMills=10000000
-            brokerFastFailureEnable=false
-            """;
+        enableLmq=true
+        enableMultiDispatch=true
+        maxMessageSize=4194304
+        sendMessageThreadPoolNums=1
+        sendThreadPoolQueueCapacity=1000000
+        osPageCacheBusyTimeOutMills=10000000
+        brokerFastFailureEnable=false
+        """;
 
     private final ScriptedServer names = new ScriptedServer();
     private final ScriptedServer serverA = master();
