@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
@@ -24,7 +25,6 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
-import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
@@ -60,7 +60,6 @@ public final class WillPublisher {
     private final PublishStore store;
     private final LateChecks rights;
     private final WillStore due;
-    private final Nodes nodes;
     private final PauseDetector pauses;
     private final ConnectionRegistry registry;
     private final PendingWrites pendingWrites;
@@ -91,7 +90,6 @@ public final class WillPublisher {
         this.store = store;
         this.rights = rights;
         this.due = ports.wills();
-        this.nodes = ports.nodes();
         this.pauses = ports.pauses();
         this.registry = registry;
         this.pendingWrites = pendingWrites;
@@ -107,7 +105,8 @@ public final class WillPublisher {
     /** Publishes the will of a connection that has just ended here [MQTT-3.1.2-8]. */
     CompletionStage<Void> publishEnded(DueWill will, long endedAtMillis, EventExecutor loop) {
         Origin origin = new Origin.OfWill(will.claim(), endedAtMillis, false);
-        return publish(will, () -> storeEnded(will, origin, loop), loop);
+        BooleanSupplier lease = fence.presentLease();
+        return publish(will, () -> storeEnded(will, origin, lease, loop), loop);
     }
 
     /**
@@ -122,12 +121,13 @@ public final class WillPublisher {
      * @return completes when the will is on its way to the store, or is not published here
      */
     CompletionStage<Void> publishOvertaken(DueWill will, CompletionStage<Void> closed, EventExecutor loop) {
+        BooleanSupplier lease = fence.presentLease();
         CompletionStage<Boolean> isDue = closed.thenCompose(
                 done -> Retry.on(loop, PAUSES).run(failures -> fence.isDueAfterTakeover(will.claim())));
         CompletionStage<Void> _ = publish(
                 will,
                 () -> isDue.thenCompose(
-                        here -> here ? storeAfterHeld(will, loop) : CompletableFuture.completedStage(false)),
+                        here -> here ? storeAfterHeld(will, lease, loop) : CompletableFuture.completedStage(false)),
                 loop);
         return isDue.thenApply(here -> null);
     }
@@ -138,24 +138,28 @@ public final class WillPublisher {
      * will, and take the device for online.
      * See {@code WillOrderTest#theWillOfAReplacedConnectionFollowsMessagesThatAreHeldLongerThanTheTakeover}.
      */
-    private CompletionStage<Boolean> storeAfterHeld(DueWill will, EventExecutor loop) {
+    private CompletionStage<Boolean> storeAfterHeld(DueWill will, BooleanSupplier lease, EventExecutor loop) {
         ClientId client = will.claim().client();
         List<CompletionStage<Void>> holds =
                 registry.holdsBefore(new Claim(client, will.claim().epoch() + 1));
         return holds.isEmpty()
-                ? storeEnded(will, originOf(will), loop)
-                : Stages.all(holds).thenComposeAsync(released -> storeEnded(will, originOf(will), loop), loop);
+                ? storeEnded(will, originOf(will), lease, loop)
+                : Stages.all(holds).thenComposeAsync(released -> storeEnded(will, originOf(will), lease, loop), loop);
     }
 
     private static Origin originOf(DueWill will) {
         return new Origin.OfWill(will.claim(), will.heldSinceMillis(), will.heldSinceMillis() != 0);
     }
 
-    private CompletionStage<Boolean> storeEnded(DueWill will, Origin origin, EventExecutor loop) {
+    /** @param lease whether this node is sure of the lease that it had when it got the will */
+    private CompletionStage<Boolean> storeEnded(
+            DueWill will, Origin origin, BooleanSupplier lease, EventExecutor loop) {
         // With a sure lease, no other node can have got the will, so the first attempt needs no search. Otherwise the
         // metadata may have given the will to another node, which has stored it.
         // (WillPublisherTest#searchesForTheWillOfItsOwnClientOnlyWithoutASureLease)
-        boolean mayBeStored = !nodes.isLeaseSure();
+        // A will can wait for seconds before it comes here, so the node may have a new lease by now.
+        // (WillPublisherTest#searchesForAWillThatHasWaitedAfterATakeoverUntilTheNextLease)
+        boolean mayBeStored = !lease.getAsBoolean();
         // A burst has no order, so a will that must follow messages goes alone.
         // (WillPublisherTest#aWillJoinsABurstOnlyIfItFollowsNoUnfinishedMessage)
         boolean mayJoinBurst = !mayBeStored

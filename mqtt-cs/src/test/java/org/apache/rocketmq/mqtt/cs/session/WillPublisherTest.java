@@ -61,6 +61,21 @@ final class WillPublisherTest {
         assertThat(stored()).containsExactly("offline");
     }
 
+    @Test
+    void searchesForAWillThatHasWaitedAfterATakeoverUntilTheNextLease() {
+        CompletableFuture<Boolean> isDue = new CompletableFuture<>();
+        spied.answer("isDueHere", any -> isDue);
+        gateway.open().send(Bytes.connect("device"));
+        gateway.pass(Duration.ofSeconds(1));
+
+        fakes.metadata.takenForDead();
+        isDue.complete(true);
+        gateway.pass(Duration.ofSeconds(1));
+
+        assertThat(fakes.lookedFor).hasValue(1);
+        assertThat(stored()).containsExactly("offline");
+    }
+
     @ParameterizedTest
     @CsvSource({"false, 1", "true, 0"})
     void aWillJoinsABurstOnlyIfItFollowsNoUnfinishedMessage(boolean followsMessage, int inBursts) {
