@@ -122,6 +122,9 @@ public final class RetainedSender extends MessageSource {
         private int answered;
         private boolean starting;
 
+        /** No further page is awaited. */
+        private boolean isRead;
+
         /** Whether a new subscription has retained messages that even a crash after the SUBACK must not lose. */
         private boolean mustBeStored;
 
@@ -157,16 +160,23 @@ public final class RetainedSender extends MessageSource {
                 return;
             }
             starting = true;
-            while (onDone != null && started < queries.size() && started - answered < MAX_FIRST_READS) {
+            while (!isRead && started < queries.size() && started - answered < MAX_FIRST_READS) {
                 read(queries.get(started++));
             }
             starting = false;
+            if (!isRead && answered == queries.size()) {
+                endReading();
+            }
+        }
+
+        private void endReading() {
+            isRead = true;
             // After its SUBACK the client will not subscribe again. If the gateway crashed then, only the stored
             // position would tell the next connection that retained messages are due. So the SUBACK waits for that
             // write (RetainedPrefetchTest#recordsRetainedMessagesOfQos2BeforeSendingThem).
-            if (answered == queries.size() && mustBeStored) {
+            if (mustBeStored && !context.isClosed()) {
                 context.call(context.writer::flush, written -> done(), sessionEnded -> done());
-            } else if (answered == queries.size()) {
+            } else {
                 done();
             }
         }
@@ -185,7 +195,7 @@ public final class RetainedSender extends MessageSource {
             if (context.isClosed()) {
                 giveUp();
             }
-            if (onDone == null) { // given up
+            if (isRead) { // given up
                 if (found != null) {
                     found.release();
                 }
@@ -214,15 +224,16 @@ public final class RetainedSender extends MessageSource {
             readMore();
         }
 
-        /** Stops waiting for the store. The missing pages are read after the SUBACK. */
+        /** Stops waiting for pages, but not for the session's write. The missing pages are read after the SUBACK. */
         public void giveUp() {
-            if (onDone != null) {
+            if (!isRead) {
                 queries.stream().filter(query -> !query.firstPageDone).forEach(query -> {
+                    boolean isNew = query.subscription.awaitsPrefetch();
                     query.firstPageFailed();
-                    stored.add(query);
+                    mustBeStored |= stored.add(query) && isNew;
                     isStoreSilent = true;
                 });
-                done();
+                endReading();
             }
         }
 

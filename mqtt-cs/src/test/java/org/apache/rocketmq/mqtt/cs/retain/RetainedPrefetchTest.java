@@ -302,6 +302,49 @@ final class RetainedPrefetchTest {
         assertThat(persistent.received()).containsExactly("PUBLISH q2 id=1 retain a m");
     }
 
+    private TestClient subscribeUntilTheMetadataFails() {
+        retain("a", "m", 1);
+        TestClient persistent = persistent("CONNACK 0");
+        fakes.finds.shut();
+        persistent.send(subscribe(1, "a", 1));
+        fakes.writes.shut();
+        return persistent;
+    }
+
+    private void passMetadataTimeouts(int count) {
+        for (int i = 0; i < count; i++) {
+            gateway.pass(TestSettings.defaults().metadataTimeout.plusMillis(10));
+        }
+    }
+
+    @Test
+    void aNewStoredSubscriptionIsGrantedOnlyWhenItsRetainedMessagesAreSafe_MQTT_3_3_1_6() {
+        TestClient persistent = subscribeUntilTheMetadataFails();
+        passMetadataTimeouts(2);
+        assertThat(persistent.received()).isEmpty();
+
+        fakes.writes.open();
+        gateway.run();
+        assertThat(persistent.received()).containsExactly("SUBACK 1 [1]");
+
+        fakes.finds.open();
+        gateway.run();
+        assertThat(persistent.received()).containsExactly("PUBLISH q1 id=1 retain a m");
+    }
+
+    @Test
+    void closesTheConnectionIfTheSessionCannotStoreThatRetainedMessagesAreDue() {
+        TestClient persistent = subscribeUntilTheMetadataFails();
+
+        passMetadataTimeouts(5);
+
+        assertThat(persistent.received()).isEmpty();
+        assertThat(persistent.isOpen()).isFalse();
+        fakes.writes.open();
+        fakes.finds.open();
+        gateway.run();
+    }
+
     @Test
     void sendsTheRetainedMessagesOfASubscribeThatMeetsADrainAfterTheReconnect_MQTT_3_3_1_6() {
         retain("a", "m", 0);

@@ -243,6 +243,19 @@ public final class SubscribeFlow {
             // Only the retained messages are missing. They follow the SUBACK, so that the later packets of the client
             // go on. (PacketOrderTest#aPublishIsStoredWhileRetainedMessagesWaitForTheMetadata)
             pending.retained.giveUp();
+            if (pending.isReady) {
+                return;
+            }
+            // The session has yet to store that they are due. If the client got its SUBACK now and this gateway then
+            // lost its lease, no connection would send them.
+            // (RetainedPrefetchTest#aNewStoredSubscriptionIsGrantedOnlyWhenItsRetainedMessagesAreSafe_MQTT_3_3_1_6)
+            if (waits < MAX_WAITS) {
+                await(pending, waits + 1);
+            } else {
+                connection.close(
+                        DisconnectReason.SUBSCRIBE_FAILED,
+                        "the metadata has not stored that retained messages are due");
+            }
             return;
         }
         List<Request> open = pending.requests.stream()
