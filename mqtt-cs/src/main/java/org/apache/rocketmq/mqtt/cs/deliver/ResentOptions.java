@@ -68,7 +68,7 @@ final class ResentOptions implements InflightResender.Options {
         List<QueueSubscription> withItsQos = sources.stream()
                 .filter(each -> message.qos().min(each.granted) == delivery.qos())
                 .toList();
-        sources = withItsQos.isEmpty() ? sources : withItsQos; // a SUBSCRIBE may have changed the QoS since
+        sources = withItsQos.isEmpty() ? withHighestQos(sources) : withItsQos;
         int copy = sources.size() == 1 ? 0 : copies.merge(message.topic(), 1, Integer::sum) - 1;
         QueueSubscription source = sources.get(copy % sources.size());
         // the positions of a resumed session are behind its messages in flight
@@ -76,5 +76,15 @@ final class ResentOptions implements InflightResender.Options {
                 delivery.source() instanceof Delivery.Queued queued
                         ? merges.overlapping(source, message, Long.MAX_VALUE, queued.broker())
                         : List.of());
+    }
+
+    /**
+     * For a message whose subscription has got another QoS since. A lower subscription would be named for a QoS that
+     * it does not allow [MQTT5-3.8.4-8].
+     */
+    private static List<QueueSubscription> withHighestQos(List<QueueSubscription> sources) {
+        int highest =
+                sources.stream().mapToInt(each -> each.granted.level()).max().orElseThrow();
+        return sources.stream().filter(each -> each.granted.level() == highest).toList();
     }
 }

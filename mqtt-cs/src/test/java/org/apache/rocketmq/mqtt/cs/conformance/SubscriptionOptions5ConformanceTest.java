@@ -191,6 +191,22 @@ final class SubscriptionOptions5ConformanceTest {
     }
 
     @Test
+    void aRetainedMessageKeepsItsIdentifierAfterAChangeOfTheQosAndAResume_MQTT5_3_8_4_8() {
+        publisher.send(frame(0x35, text("a/b"), number(7), properties(), Bytes.utf8("retained")));
+        TestClient client = StoredSession5.begin(gateway);
+        client.send(subscribe(1, "a/#", 0, subscriptionIdentifier(1)));
+        client.send(subscribe(2, "a/+", 1, subscriptionIdentifier(2)));
+        client.send(subscribe(3, "a/+", 1, subscriptionIdentifier(2)));
+        client.send(subscribe(4, "a/+", 2 | NO_RETAINED, subscriptionIdentifier(2)));
+        client.drop();
+
+        assertThat(StoredSession5.afterConnAck(StoredSession5.resume(gateway)).stream()
+                        .map(packet -> packet.replaceAll("id=\\d+ ", "")))
+                .hasSize(2)
+                .containsOnly("PUBLISH q1 dup retain a/b retained {subscriptionIdentifier=2}");
+    }
+
+    @Test
     void theLastSubscribeDecidesTheStoredOptions_MQTT5_3_8_4_3() {
         TestClient client = StoredSession5.begin(gateway);
         client.send(subscribe(1, "a", 0), subscribe(2, "b", 1, subscriptionIdentifier(9)));
