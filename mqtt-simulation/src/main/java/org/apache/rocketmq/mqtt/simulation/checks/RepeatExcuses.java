@@ -106,14 +106,17 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                                                         each.connection.session == session && each.at < failed)));
     }
 
-    /** A service's message came before its copy, and its gateway then lost the broker or its sure lease. */
+    /**
+     * A service's message came before its entry was confirmed, and its gateway then lacked the broker or a sure lease.
+     * The gateway sends both at once, so the broker can store the entry just before the client has the message.
+     */
     private boolean wasOfferedAtFault(Delivery first) {
         Message message = first.message;
         return message.origin == Message.Origin.SERVICE
                 && message.qos == 1
                 && first.qos == 1
-                && message.writes.stream().filter(at -> at < first.at).count() == 1
-                && first.at < message.firstStored() + WRITE
+                && message.writes.stream().filter(at -> at < first.at - WRITE).count() <= 1
+                && first.at < message.listed + WRITE
                 && faults.during(first.connection, first.at, first.at + WRITE, BROKER_FAILED, META_CUT, GATEWAY_PAUSED)
                         .anyMatch(fault -> fault.to() > first.at);
     }

@@ -289,6 +289,29 @@ class MessageChecksTest {
         assertThat(story.findings()).containsExactly("older-than-subscription", "wrong-qos");
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 0, false", "true, 500, true", "false, 0, true"})
+    void excusesTheRepeatOfAServiceOnlyIfItsEntryMayBeUnconfirmed(boolean hasFailed, int millis, boolean isFound) {
+        Connection client = story.subscriber("a/+", 1);
+        if (hasFailed) {
+            story.fault(BROKER_FAILED, ANY, 5);
+        }
+        Message command = story.history.newMessage(Message.Origin.SERVICE, "service", "a/1", 1);
+        command.sent = story.history.now();
+        story.store(command);
+        story.history.storedAt("broker-a", command.payload());
+        command.acknowledged = story.history.now();
+        story.pass(1);
+        story.history.storedAt("broker-a", command.payload());
+        story.history.listed(command.payload());
+        story.passMillis(millis);
+        story.deliver(command, client);
+        story.pass(1);
+        story.deliver(command, client);
+
+        assertThat(story.findings().contains("repeated")).isEqualTo(isFound);
+    }
+
     @Test
     void findsAnExpiredMessage() {
         Connection client = story.subscriber("a/+", 1);
