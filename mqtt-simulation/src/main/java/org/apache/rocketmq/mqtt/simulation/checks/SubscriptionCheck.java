@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.checks;
 
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
 import java.util.List;
@@ -112,6 +113,17 @@ record SubscriptionCheck(History history, Excuses excuses, Verdict verdict) {
         return message.acknowledged < subscription.requested
                 || (message.isSentOnlyOn(subscription.connection)
                         && message.sent < subscription.requested
-                        && LossCheck.published(message) < subscription.connection.ended);
+                        && wasFinishedInOrder(message, subscription));
+    }
+
+    /**
+     * If a connection ends while a PUBLISH and a SUBSCRIBE wait, the subscription is stored at once, and the message
+     * enters its queue afterwards. The client learns of that end a moment later.
+     */
+    private static boolean wasFinishedInOrder(Message message, Subscription subscription) {
+        long ended = subscription.connection.ended;
+        long published = LossCheck.published(message);
+        long listed = message.listed == NEVER ? published : Math.max(published, message.listed);
+        return subscription.granted < ended ? published < ended : listed + SECOND / 100 < ended;
     }
 }

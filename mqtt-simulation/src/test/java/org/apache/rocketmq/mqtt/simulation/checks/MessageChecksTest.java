@@ -312,6 +312,24 @@ class MessageChecksTest {
         assertThat(story.findings().contains("repeated")).isEqualTo(isFound);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void anUnfinishedSubscriptionMayGetOnlyAMessageThatStillWaitedAtTheEnd(boolean wasListed) {
+        Message message = story.publish("a/1", 0);
+        if (wasListed) {
+            story.history.listed(message.payload());
+        }
+        Story.session(story.publisher).subscribe("a/+", 0, story.publisher, story.history.now());
+        story.pass(1);
+        Connection resumed = story.reconnect(story.publisher, End.LOST, 0);
+        if (!wasListed) {
+            story.history.listed(message.payload());
+        }
+        story.deliver(message, resumed);
+
+        assertThat(story.findings().contains("older-than-subscription")).isEqualTo(wasListed);
+    }
+
     @Test
     void findsAnExpiredMessage() {
         Connection client = story.subscriber("a/+", 1);
