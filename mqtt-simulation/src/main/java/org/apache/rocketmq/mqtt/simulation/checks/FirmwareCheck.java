@@ -130,17 +130,26 @@ record FirmwareCheck(History history, Excuses excuses, Verdict verdict) {
         }
     }
 
-    /** coreMQTT and MQTT-C have room for a fixed number of unfinished messages [MQTT5-3.3.4-9]. */
+    /**
+     * coreMQTT and MQTT-C have room for a fixed number of unfinished messages [MQTT5-3.3.4-9]. MQTT 3.x has no such
+     * rule, and a message that the client ignores stops counting (docs/guides/messages.md).
+     */
     private void window(Connection connection) {
         int window = excuses.limits().window(connection.client);
-        Set<Integer> open = new HashSet<>();
+        long countsFor = connection.client.isMqtt5()
+                ? NEVER
+                : excuses.limits().retryInterval().toNanos();
+        Map<Integer, Long> open = new HashMap<>();
         for (FlowPacket packet : connection.flowPackets) {
             switch (packet.type()) {
                 case PUBLISH_1, PUBLISH_2 -> {
-                    open.add(packet.packetId());
+                    open.putIfAbsent(packet.packetId(), packet.at());
+                    long counted = open.values().stream()
+                            .filter(since -> packet.at() - since < countsFor)
+                            .count();
                     verdict.check(
                             "window-exceeded",
-                            open.size() <= window,
+                            counted <= window,
                             () -> describe(connection, packet) + ", beyond its window of " + window);
                 }
                 case PUBACK, PUBCOMP -> open.remove(packet.packetId());

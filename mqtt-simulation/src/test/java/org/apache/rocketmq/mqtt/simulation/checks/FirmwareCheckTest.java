@@ -113,6 +113,17 @@ class FirmwareCheckTest {
     }
 
     @Test
+    void theMessagesThatAClientOfMqtt3IgnoresLeaveItsWindow() {
+        IntStream.rangeClosed(1, 32).forEach(id -> flow(device, id, PUBLISH_1));
+        story.pass(30);
+        IntStream.rangeClosed(33, 64).forEach(id -> flow(device, id, PUBLISH_1));
+        assertThat(story.findings()).doesNotContain("window-exceeded");
+
+        flow(device, 65, PUBLISH_1);
+        assertThat(story.findings()).contains("window-exceeded");
+    }
+
+    @Test
     void findsTooManyMessagesBeforeTheFirstAnswer() {
         Connection resumed = story.reconnect(device, End.CLOSED, 1);
         Request subscribe = resumed.ask("SUBSCRIBE", true, story.history.now());
