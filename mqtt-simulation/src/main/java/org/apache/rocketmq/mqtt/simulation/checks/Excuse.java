@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.simulation.checks;
 import java.util.Optional;
 
 /**
- * The conditions and exceptions of the manual: docs/reference/reliability.md, unless another page is named. {@link Excuses} decides
+ * The conditions and exceptions of the manual: docs/reference/reliability.md and the two pages beside it, unless another is named. {@link Excuses} decides
  * where they apply.
  */
 enum Excuse {

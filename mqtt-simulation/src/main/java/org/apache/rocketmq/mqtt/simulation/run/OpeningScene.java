@@ -41,7 +41,7 @@ final class OpeningScene {
     private final List<StoredMessage> diverted = new ArrayList<>();
     private final List<StoredMessage> copies = new ArrayList<>();
 
-    /** Sends that a suspended gateway or a broken link has held. No search finds them: see docs/reference/reliability.md. */
+    /** Sends that a suspended gateway or a broken link has held. No search finds them: see docs/reference/failures.md. */
     private final List<StoredMessage> late = new ArrayList<>();
 
     private boolean isOpened;
