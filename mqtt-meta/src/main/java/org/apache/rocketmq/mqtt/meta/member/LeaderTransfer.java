@@ -35,7 +35,7 @@ record LeaderTransfer(RaftServer.Division division, LeaderProof proof) {
             Pattern.compile("COMPLETED_EXCEPTIONALLY|NULL_LOG_APPENDER|NULL_FOLLOWER");
 
     LeaderTransfer(RaftServer.Division division) {
-        this(division, MetaStateMachine.proofOf(division));
+        this(division, ((MetaStateMachine) division.getStateMachine()).proof);
     }
 
     /** The followers that have answered recently; empty if this member does not lead. */

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the log of the leader to one member. Differs from the Raft library only while that member joins: each attempt
- * to add it ends, so that another can follow, and its requests are small. Runs on the threads of the library.
+ * Sends the log of the leader to one member. Shows its confirmations to the {@link LeaderProof}. While that member joins, each
+ * attempt to add it ends, so that another can follow, and its requests are small. Runs on the threads of the library.
  */
 final class LogSender extends GrpcLogAppender {
 
@@ -34,7 +34,9 @@ final class LogSender extends GrpcLogAppender {
 
     LogSender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
         super(leader, state, follower);
-        MetaStateMachine.proofOf(leader).follow(follower.getId(), follower::getLastRespondedAppendEntriesSendTime);
+        if (leader.getStateMachine() instanceof MetaStateMachine machine) {
+            machine.proof.follow(follower.getId(), follower::getLastRespondedAppendEntriesSendTime);
+        }
     }
 
     private boolean isJoining() {

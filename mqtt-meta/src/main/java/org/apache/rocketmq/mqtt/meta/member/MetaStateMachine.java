@@ -58,7 +58,7 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Member 
     final Replica replica;
     final StateChecksums checksums;
     private final LiveState live;
-    private final LeaderProof proof;
+    final LeaderProof proof;
 
     private final SystemTimes times;
 
@@ -346,10 +346,6 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Member 
     @Override
     public CompletableFuture<Message> queryStale(Message request, long minIndex) {
         return answer(request);
-    }
-
-    static LeaderProof proofOf(RaftServer.Division division) {
-        return ((MetaStateMachine) division.getStateMachine()).proof;
     }
 
     private CompletableFuture<Message> answer(Message request) {
