@@ -48,7 +48,6 @@ public final class BrokerCalls {
     volatile boolean givesUpMessages;
     private final BrokerAdmin admin;
     private final KeyIndex keys;
-    final SafeEnds safeEnds = new SafeEnds(this);
     private final ReplyCalls replies;
     private final SendCalls sends;
     private final Markers markers;

@@ -65,6 +65,7 @@ public final class Cluster implements AutoCloseable {
     private final AsyncRemotingClient names;
     private final NameServerCalls nameServer;
     private final BrokerCalls calls;
+    private final SafeEnds safeEnds;
     private final UnavailableBrokers unavailable;
     private final CommitLogTracker commitLogs;
     private final CommitLogStateStore store;
@@ -122,6 +123,7 @@ public final class Cluster implements AutoCloseable {
         nameServer = new NameServerCalls(names);
         unavailable = new UnavailableBrokers(scheduler, this::probe, meters);
         calls = new BrokerCalls(new BrokerConnections(sends, pulls, this::ask, unavailable, meters), hooks);
+        this.safeEnds = new SafeEnds(calls);
         unavailable.tryWith(calls.sends()::trial);
         unavailable.onReturn(calls.sharedPulls::failOutdated);
         store = new CommitLogStateStore(bookmarks);
@@ -383,7 +385,7 @@ public final class Cluster implements AutoCloseable {
 
     /** See {@link SafeEnds}. */
     public CompletionStage<Void> refreshSafeEnds(boolean waits) {
-        return waits ? calls.safeEnds.awaitSafe(allBrokers()) : calls.safeEnds.refresh(allBrokers());
+        return waits ? safeEnds.awaitSafe(allBrokers()) : safeEnds.refresh(allBrokers());
     }
 
     public BrokerCalls calls() {

@@ -18,6 +18,9 @@ import org.apache.rocketmq.mqtt.common.internal.host.Host;
  * state until it steps down. Delete this class when a release checks each time. Any thread.
  */
 final class LeaderProof {
+    /** Well below the time for which a follower votes for no other member. */
+    static final Duration LEASE = Duration.ofMillis(420);
+
     private static final Duration PAUSE = Duration.ofMillis(10);
     private static final int MOST_PAUSES = 200;
 

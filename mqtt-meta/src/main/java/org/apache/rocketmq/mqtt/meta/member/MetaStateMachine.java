@@ -332,7 +332,7 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Member 
         RaftServer.Division known = division;
         return known == null || !known.getInfo().isLeader()
                 ? answer(request)
-                : proof.await(otherVoters(known), RaftSetup.LEADER_LEASE).thenCompose(leads -> answer(request));
+                : proof.await(otherVoters(known), LeaderProof.LEASE).thenCompose(leads -> answer(request));
     }
 
     private static List<RaftPeerId> otherVoters(RaftServer.Division division) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.member;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
@@ -22,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The configuration of the Raft library: elections, log, memory, snapshots and TLS. */
 public final class RaftSetup {
-    /** Well below the time for which a follower votes for no other member. */
-    static final Duration LEADER_LEASE = Duration.ofMillis(420);
-
     private static final int SHORTEST_TIMEOUT_MILLIS = 600;
 
     /** A log file is deleted as a whole. The library keeps the last ones in the heap, at three times their size. */
@@ -73,7 +69,7 @@ public final class RaftSetup {
         // elected since
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, true);
         RaftServerConfigKeys.Read.setLeaderLeaseTimeoutRatio(
-                properties, (double) LEADER_LEASE.toMillis() / SHORTEST_TIMEOUT_MILLIS);
+                properties, (double) LeaderProof.LEASE.toMillis() / SHORTEST_TIMEOUT_MILLIS);
         // the state detects repeated entries itself, so the library need not remember them for long; a single
         // member gets no request twice, and the collector would copy what it remembers
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(settings.isAlone() ? 100 : 10_000));
