@@ -462,7 +462,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Brokers will soon delete messages that still wait
-          description: '{{ $labels.instance }} cannot save some backlogs. mqttctl status names them, and tells why.'
+          description: '{{ $labels.instance }} has found {{ $value }} backlogs or brokers at risk. mqttctl status names them, and tells why.'
           help: docs/operation/operation.md#alerts
 
       - alert: MqttMetadataSlow
