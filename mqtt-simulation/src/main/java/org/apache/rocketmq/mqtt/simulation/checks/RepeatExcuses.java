@@ -196,11 +196,13 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                         second.at, first.acknowledged + limits.commitInterval().toNanos() + WRITE)
                 : second.at;
         boolean handedOver = !faults.hit(gateway, sent, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT, PEER_CUT);
-        // A gateway that only lacks the metadata still tells the next one what its client has acknowledged.
+        // A gateway that only lacks the metadata still tells the next one what its client has acknowledged, unless that
+        // one is suspended.
         boolean isReachable = !shared
                 && connection.next == second.connection
                 && !startedAfterLeaseEnd(second, gateway, connection.accepted)
-                && !faults.hit(gateway, sent, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, GATEWAY_STOPPED, PEER_CUT);
+                && !faults.hit(gateway, sent, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, GATEWAY_STOPPED, PEER_CUT)
+                && !faults.hit(second.connection, second.connection.opened, second.at, GATEWAY_PAUSED);
         boolean passesThroughMetadata = !shared && !faults.hitLease(ANY, sent, second.at);
         return Excuse.GATEWAY_AWAY
                 .when(!isReachable && faults.hitLease(gateway, sent, committed))
