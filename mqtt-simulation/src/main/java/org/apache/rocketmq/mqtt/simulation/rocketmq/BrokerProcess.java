@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
+import java.time.Duration;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -116,7 +117,7 @@ final class BrokerProcess {
             pulls.checkHeld();
         }
         flush(seconds % 5 == 0);
-        after(TimeUnit.MILLISECONDS.toNanos(500), () -> flush(false));
+        group.cluster.after(Duration.ofMillis(500), () -> flush(false));
         if (seconds % 30 == 10) {
             register();
         }
