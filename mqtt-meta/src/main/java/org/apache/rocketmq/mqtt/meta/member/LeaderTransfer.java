@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Lets another member lead in place of this one. Writes nothing to the disk, and blocks for some seconds at most. */
-record LeaderTransfer(RaftServer.Division division, LeaderProof proof) {
+record LeaderTransfer(RaftServer.Division division) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTransfer.class);
 
@@ -34,10 +34,6 @@ record LeaderTransfer(RaftServer.Division division, LeaderProof proof) {
     private static final Pattern NEVER_ENDS =
             Pattern.compile("COMPLETED_EXCEPTIONALLY|NULL_LOG_APPENDER|NULL_FOLLOWER");
 
-    LeaderTransfer(RaftServer.Division division) {
-        this(division, ((MetaStateMachine) division.getStateMachine()).proof);
-    }
-
     /** The followers that have answered recently; empty if this member does not lead. */
     List<String> followers() {
         return division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
@@ -50,7 +46,7 @@ record LeaderTransfer(RaftServer.Division division, LeaderProof proof) {
      * Waits for the follower to catch up, and returns whether this member has stopped leading. The Raft library refuses
      * this for a leader that is not ready, and while the members change.
      */
-    boolean to(RaftPeerId next) {
+    boolean to(RaftPeerId next, LeaderProof proof) {
         proof.beginTransfer();
         try {
             RaftClientReply reply = division.getRaftServer()

@@ -135,7 +135,7 @@ public final class MetaMember implements AutoCloseable {
         this.identity = settings.tls() == null ? null : TlsIdentity.of(settings.tls());
         this.partitionAdmin = new PartitionAdminClient(RaftSetup.tls(identity), ANSWER_PATIENCE, host);
         this.audit = new MemberAudit(settings, machine.checksums, disk, partitionAdmin, host);
-        this.hosts = new SickHostWatch(settings, disk, scratch, () -> isReady() && !isUnfit(), host);
+        this.hosts = new SickHostWatch(settings, disk, scratch, machine.proof, () -> isReady() && !isUnfit(), host);
         machine.heed(disk, hosts);
         this.health = new MemberHealth(settings, machine, audit.comparisons, hosts);
         this.otherClocks = new MemberClocks(partitionAdmin, host);
@@ -475,7 +475,7 @@ public final class MetaMember implements AutoCloseable {
                 .collect(Collectors.toSet());
         followers.sort(Comparator.comparing(sick::contains));
         for (String next : followers) {
-            if (transfer.to(RaftMembers.peerId(next))) {
+            if (transfer.to(RaftMembers.peerId(next), machine.proof)) {
                 break;
             }
         }

@@ -51,6 +51,7 @@ final class SickHostWatch implements AutoCloseable {
     private final Path directory;
     private final DiskRoom room;
     private final DiskTimer.Disk disk;
+    private final LeaderProof proof;
     private final BooleanSupplier isFit;
 
     private final ThreadScheduler thread;
@@ -69,11 +70,18 @@ final class SickHostWatch implements AutoCloseable {
     private long checks;
 
     /** @param isFit whether this member could lead, apart from what this class finds */
-    SickHostWatch(MetaSettings settings, DiskRoom room, DiskTimer.Disk disk, BooleanSupplier isFit, Host host) {
+    SickHostWatch(
+            MetaSettings settings,
+            DiskRoom room,
+            DiskTimer.Disk disk,
+            LeaderProof proof,
+            BooleanSupplier isFit,
+            Host host) {
         this.self = RaftMembers.self(settings);
         this.directory = settings.directory();
         this.room = room;
         this.disk = disk;
+        this.proof = proof;
         this.isFit = isFit;
         this.thread = host.newScheduler("mqtt-meta-watch");
         this.writer = host.newPool("mqtt-meta-scratch", 1, 2);
@@ -121,7 +129,7 @@ final class SickHostWatch implements AutoCloseable {
         DiskDelay delay = view.own().disk();
         // a change of the members prevents a transfer, and never ends on a disk that hangs
         boolean isDone = division.getInfo().isLeaderReady()
-                ? transfer.to(successor) || (delay.hangs() && transfer.stepDownFor(successor))
+                ? transfer.to(successor, proof) || (delay.hangs() && transfer.stepDownFor(successor))
                 : transfer.stepDownFor(successor);
         LOG.warn(
                 "member={} gives way to {}, which would lead better: done={} diskMillis={} unreachedByGateways={}",

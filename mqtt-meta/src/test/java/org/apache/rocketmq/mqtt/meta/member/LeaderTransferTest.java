@@ -51,7 +51,7 @@ final class LeaderTransferTest {
                         "getInfo",
                         () -> info));
 
-        assertThat(new LeaderTransfer(division, new LeaderProof(Host.system())).to(RaftPeerId.valueOf("next")))
+        assertThat(new LeaderTransfer(division).to(RaftPeerId.valueOf("next"), new LeaderProof(Host.system())))
                 .isEqualTo(stepsDown);
     }
 }
