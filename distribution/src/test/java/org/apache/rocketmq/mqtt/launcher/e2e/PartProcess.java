@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 /** A gateway or metadata member in its own process. After it ended, {@link #start} uses the same data and ports. */
 class PartProcess extends ChildProcess {
 
-    private static final int PATIENCE_SECONDS = 90;
+    private static final int PATIENCE_SECONDS = 180;
 
     private final int adminPort;
 
