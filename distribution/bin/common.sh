@@ -376,10 +376,22 @@ await_embedded() {
 
 first_ready_line() { head -n 1 "$(ready_file "$MAIN")" 2>/dev/null; }
 
+# The gateway in main has outlived the embedded RocketMQ that was started with it, and connects again by itself.
+replace_dead_embedded() {
+    if [ -f "$(pid_file embedded)" ] && ! running embedded; then
+        prepare
+        start_embedded
+        await_ready embedded "$main" || exit "$CODE"
+        say "the embedded RocketMQ had ended, and runs again (pid $STARTED)"
+    fi
+}
+
 start() {
     if running "$MAIN"; then
         [ -z "$FOREGROUND" ] || die "already running (pid $PID)"
-        say "already running (pid $PID): $(first_ready_line)"
+        main=$PID
+        [ -z "$EMBEDDED" ] || replace_dead_embedded
+        say "already running (pid $main): $(first_ready_line)"
         return 0
     fi
     prepare
