@@ -6,6 +6,7 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.publish;
 import static org.apache.rocketmq.mqtt.cs.Bytes.publishAgain;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.topic.RestoredKeys;
@@ -233,6 +234,21 @@ final class ReservedPacketIdTest {
         connectAndComplete(1, 2);
 
         assertThat(recordedIds()).containsExactly(3);
+    }
+
+    @Test
+    void aReservationThatACrashHasLeftLetsNoMessageOvertakeWithoutTheMetadata_MQTT_4_6_0_5() {
+        connectAndComplete(7, 8);
+        crash();
+        device.send(CONNECT);
+        fakes.writes.shut();
+
+        device.send(publish("a", "first", 2, 1), publish("a", "second", 2, 9));
+        next.pass(Duration.ofMinutes(1));
+        fakes.writes.open();
+        next.run();
+
+        assertThat(stored()).containsExactly("first", "second");
     }
 
     @ParameterizedTest

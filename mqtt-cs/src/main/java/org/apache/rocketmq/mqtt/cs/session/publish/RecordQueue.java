@@ -31,6 +31,9 @@ final class RecordQueue {
     /** Null until the client repeats a message of an earlier connection. */
     private @Nullable CompletableFuture<Void> earlierSent;
 
+    /** Completes when the latest message of QoS 2 has been given to the store, or has failed. */
+    private CompletionStage<Void> lastBegun = CompletableFuture.completedFuture(null);
+
     private static final class Entry {
         final CompletableFuture<Void> first = new CompletableFuture<>();
         boolean isRecorded;
@@ -75,7 +78,15 @@ final class RecordQueue {
             entry.isRecorded = true;
             return whenOnlyWriter();
         });
-        CompletionStage<Void> stored = entry.first.thenCompose(first -> allowed).thenCompose(done -> store.get());
+        // The time-out lets this message pass too. If an earlier connection has reserved its packet id, it needs no
+        // record, and would overtake.
+        CompletionStage<Void> earlier = lastBegun;
+        CompletionStage<CompletionStage<Void>> begun = entry.first
+                .thenCompose(first -> allowed)
+                .thenCompose(done -> earlier)
+                .thenApply(done -> store.get());
+        lastBegun = begun.handle((storing, fault) -> null);
+        CompletionStage<Void> stored = begun.thenCompose(storing -> storing);
         releaseWithoutMetadata(entry);
         CompletionStage<Void> _ = allowed.whenComplete((done, fault) -> release(entry));
         return stored;
