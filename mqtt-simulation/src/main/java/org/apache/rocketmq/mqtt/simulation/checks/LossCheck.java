@@ -152,6 +152,8 @@ record LossCheck(History history, Excuses excuses, Verdict verdict) {
                 .filter(delivery -> !delivery.retained
                         && delivery.at < subscription.until()
                         && delivery.message.topic.equals(message.topic)
+                        // A service's messages have an order only within one RocketMQ topic.
+                        && delivery.message.isInDefaultTopic == message.isInDefaultTopic
                         && subscription.explains(delivery)
                         && connections.contains(delivery.connection)
                         && OrderCheck.precedes(message, delivery.message))
