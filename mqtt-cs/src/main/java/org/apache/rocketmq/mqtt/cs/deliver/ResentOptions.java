@@ -79,8 +79,8 @@ final class ResentOptions implements InflightResender.Options {
     }
 
     /**
-     * For a message whose subscription has got another QoS since. A lower subscription would be named for a QoS that
-     * it does not allow [MQTT5-3.8.4-8].
+     * A SUBSCRIBE has changed the QoS since the message was sent. The resend names a subscription with the highest QoS,
+     * because a lower one may not allow the QoS of the message [MQTT5-3.8.4-8].
      */
     private static List<QueueSubscription> withHighestQos(List<QueueSubscription> sources) {
         int highest =

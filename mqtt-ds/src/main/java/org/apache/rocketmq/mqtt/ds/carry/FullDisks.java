@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the brokers that will soon delete messages of any age. That keeps their disks near 85 %, so they refuse nothing, and no
+ * Finds the brokers that will soon delete messages of any age. The deletion keeps their disks near 85 %, so they refuse nothing, and no
  * backlog gets old enough for a {@link Pass}.
  */
 final class FullDisks {

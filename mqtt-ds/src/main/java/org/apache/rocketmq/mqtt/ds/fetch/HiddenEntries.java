@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * That start stays for good, but the messages are still in their topics.
  *
  * <p>Most starts are right, and a search is costly. So it needs a sign: the log has never lost its beginning, the start
- * is behind an end that the queue had just before, or its entry is young. These last two signs pass, so a gateway that finds
+ * is behind an end that the queue had just before, or its entry is young. These last two signs do not last, so a gateway that finds
  * hidden entries tells the others in a bookmark.
  *
  * <p>Any thread. Owns a cache of the results.

@@ -65,16 +65,16 @@ public final class LateCopies {
             return NONE;
         }
         Range known = ranges.isEmpty() ? null : ranges.remove(End.at(queue, first));
-        boolean hasKeys = false;
+        boolean mayHaveCopy = false;
         Since since = Since.NEVER;
         for (MessageExt entry : entries) {
             Since own = Since.of(entry);
             if (own != null && queue.has(entry)) {
-                hasKeys = true;
+                mayHaveCopy = true;
                 since = since.earliest(own);
             }
         }
-        if (known == null && !hasKeys) {
+        if (known == null && !mayHaveCopy) {
             return NONE;
         }
         Range range = known == null ? new Range(first, positionOf(queue, entries.getFirst())) : known;
