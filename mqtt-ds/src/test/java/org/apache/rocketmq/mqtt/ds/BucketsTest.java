@@ -40,8 +40,8 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 @DisabledIfSystemProperty(named = "embedded.rocksdb", matches = "true") // maxFileLightQueues limits only files
 final class BucketsTest {
 
-    /** More than a queue needs to be busy. */
-    private static final int MANY = 80;
+    /** A queue is busy after 30 messages. It needs up to 29 more if a queue of another test holds its counter. */
+    private static final int MANY = 160;
 
     /** Each test has its own, since a gateway remembers which ones it uses. */
     private static final Set<String> BUCKETS_OF_TESTS = ConcurrentHashMap.newKeySet();
