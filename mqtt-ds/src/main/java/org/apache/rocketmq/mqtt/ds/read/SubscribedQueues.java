@@ -493,6 +493,9 @@ public final class SubscribedQueues implements LightQueues, BrokerListener {
     }
 
     private CompletionStage<Void> feedReaches(Broker broker, long position) {
+        if (!broker.hasFirstMark()) { // the feed of a new broker would begin only after the next regular check
+            var _ = cluster.commitLogs().refreshMark(broker);
+        }
         return feeds.at(broker).reach(position);
     }
 
