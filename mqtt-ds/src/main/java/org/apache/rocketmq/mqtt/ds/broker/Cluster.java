@@ -383,6 +383,10 @@ public final class Cluster implements AutoCloseable {
                 .thenApply(done -> answering);
     }
 
+    public SafeEnds safeEnds() {
+        return safeEnds;
+    }
+
     /** See {@link SafeEnds}. */
     public CompletionStage<Void> refreshSafeEnds(boolean waits) {
         return waits ? safeEnds.awaitSafe(allBrokers()) : safeEnds.refresh(allBrokers());

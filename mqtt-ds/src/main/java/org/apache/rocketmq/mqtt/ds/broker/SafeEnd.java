@@ -40,13 +40,13 @@ public final class SafeEnd {
     /** The end of a log, and when it was first reported. */
     private record Seen(long offset, long sinceNanos) {}
 
-    public SafeEnd(BrokerCalls calls, Broker broker) {
+    SafeEnd(BrokerCalls calls, Broker broker) {
         this.calls = calls;
         this.broker = broker;
     }
 
     /** Fails if the master does not answer, or if its log may have changed meanwhile. */
-    public CompletionStage<Answer> ask() {
+    CompletionStage<Answer> ask() {
         return calls.connections
                 .requireCheckedLog(
                         broker,

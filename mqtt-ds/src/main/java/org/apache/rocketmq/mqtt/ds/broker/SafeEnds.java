@@ -7,13 +7,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.rocketmq.mqtt.common.internal.host.SharedRequest;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps {@link Broker#mayLoseBefore} up to date, for the checkpoints of services' messages. Any thread. */
-final class SafeEnds {
+/**
+ * Asks brokers for their {@link SafeEnd}s, and so keeps {@link Broker#mayLoseBefore} up to date. All callers share the
+ * questions. Any thread.
+ */
+public final class SafeEnds {
     private static final Logger LOG = LoggerFactory.getLogger(SafeEnds.class);
     /** A question costs RocketMQ 5 about 10 ms. */
     private static final Duration USUAL_PAUSE = Duration.ofSeconds(2);
@@ -29,11 +33,17 @@ final class SafeEnds {
         this.calls = calls;
     }
 
+    /** The answer to a question that begins after this call. Fails if the master does not answer, or may have another log. */
+    public CompletionStage<SafeEnd.Answer> ask(Broker broker) {
+        return askerOf(broker).ask();
+    }
+
     /** Asks the brokers that have unsafe messages, unless they were just asked. Never fails. */
     CompletionStage<Void> refresh(Collection<Broker> brokers) {
         return Stages.all(brokers.stream()
-                .filter(each -> isWorthAsking(each, each.mark()))
-                .map(each -> askerOf(each).ask(USUAL_PAUSE))
+                .filter(each ->
+                        isWorthAsking(each, each.mark()) && askerOf(each).isDue())
+                .map(this::update)
                 .toList());
     }
 
@@ -47,7 +57,7 @@ final class SafeEnds {
         if (!isWorthAsking(broker, mark)) {
             return CompletableFuture.completedStage(null);
         }
-        return askerOf(broker).ask(Duration.ZERO).thenCompose(asked -> {
+        return update(broker).thenCompose(asked -> {
             if (!isWorthAsking(broker, mark) || pauses == MOST_SHORT_PAUSES) {
                 return CompletableFuture.completedStage(null);
             }
@@ -56,6 +66,13 @@ final class SafeEnds {
                         calls.sends().urgeFlush(broker).whenComplete((stored, fault) -> log(broker, fault));
             }
             return broker.host().delay(SHORT_PAUSE).thenCompose(over -> awaitSafe(broker, mark, pauses + 1));
+        });
+    }
+
+    private CompletionStage<Void> update(Broker broker) {
+        return ask(broker).handle((answer, fault) -> {
+            log(broker, fault);
+            return null;
         });
     }
 
@@ -73,30 +90,24 @@ final class SafeEnds {
         }
     }
 
-    /** Lets all callers share the questions to one broker. */
     private final class Asker {
         private final Broker broker;
-        private final SafeEnd safeEnd;
-        private @Nullable CompletableFuture<Void> latest;
-        private long askedNanos;
+        private final SharedRequest<SafeEnd.Answer> questions;
+        private volatile long dueNanos;
 
         Asker(Broker broker) {
             this.broker = broker;
-            this.safeEnd = new SafeEnd(calls, broker);
+            this.questions = new SharedRequest<>(new SafeEnd(calls, broker)::ask);
+            this.dueNanos = broker.host().nanos();
         }
 
-        synchronized CompletionStage<Void> ask(Duration pause) {
-            long now = broker.host().nanos();
-            if (latest == null || (latest.isDone() && now - askedNanos >= pause.toNanos())) {
-                askedNanos = now;
-                latest = Stages.invoke(safeEnd::ask)
-                        .<Void>handle((answer, fault) -> {
-                            log(broker, fault);
-                            return null;
-                        })
-                        .toCompletableFuture();
-            }
-            return latest;
+        boolean isDue() {
+            return questions.isIdle() && broker.host().nanos() - dueNanos >= 0;
+        }
+
+        CompletionStage<SafeEnd.Answer> ask() {
+            dueNanos = broker.host().nanos() + USUAL_PAUSE.toNanos();
+            return questions.send();
         }
     }
 }

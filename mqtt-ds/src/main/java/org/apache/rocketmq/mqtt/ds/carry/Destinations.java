@@ -85,13 +85,12 @@ final class Destinations {
 
     /** Completes when all that a broker has confirmed can be read, and survives a failover and a loss of power. */
     CompletionStage<Void> awaitSafe(Broker broker) {
-        SafeEnd safety = new SafeEnd(cluster.calls(), broker);
         return indexedEnd(broker)
-                .thenCompose(indexed -> safety.ask())
-                .thenCompose(now -> awaitSafe(safety, now, now.end(), 1));
+                .thenCompose(indexed -> cluster.safeEnds().ask(broker))
+                .thenCompose(now -> awaitSafe(broker, now, now.end(), 1));
     }
 
-    private CompletionStage<Void> awaitSafe(SafeEnd safety, SafeEnd.Answer last, long end, int checks) {
+    private CompletionStage<Void> awaitSafe(Broker broker, SafeEnd.Answer last, long end, int checks) {
         if (last.safe() >= end) {
             return CompletableFuture.completedStage(null);
         }
@@ -99,7 +98,7 @@ final class Destinations {
                 ? Stages.failed(GatewayException.Category.RETRY, "the disk or a slave of a broker lacks the copies")
                 : cluster.host()
                         .delay(SAFE_CHECK)
-                        .thenCompose(over -> safety.ask())
-                        .thenCompose(now -> awaitSafe(safety, now, end, checks + 1));
+                        .thenCompose(over -> cluster.safeEnds().ask(broker))
+                        .thenCompose(now -> awaitSafe(broker, now, end, checks + 1));
     }
 }

@@ -4,20 +4,16 @@ package org.apache.rocketmq.mqtt.ds.send;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
-import org.apache.rocketmq.mqtt.ds.broker.SafeEnd;
 
 /** The {@link Spare}s of one broker, in about the order of its log. Thread-safe. */
 final class BrokerSpares {
     final Broker broker;
-    private final SafeEnd safeEnd;
     private final ArrayDeque<Spare> spares = new ArrayDeque<>();
     private volatile long bytes;
 
-    BrokerSpares(Broker broker, SafeEnd safeEnd) {
+    BrokerSpares(Broker broker) {
         this.broker = broker;
-        this.safeEnd = safeEnd;
     }
 
     synchronized void add(Spare spare) {
@@ -34,12 +30,8 @@ final class BrokerSpares {
         return spares.size();
     }
 
-    /** Asks the broker, and frees the spares of the messages that are safe. */
-    CompletionStage<Void> freeSafe() {
-        return safeEnd.ask().thenAccept(answer -> freeBefore(answer.safe()));
-    }
-
-    private synchronized void freeBefore(long position) {
+    /** Frees the spares of the messages that are safe. */
+    synchronized void freeBefore(long position) {
         long freed = 0;
         // The positions of lost messages are before those of the new log, so they would look safe.
         while (!spares.isEmpty() && spares.getFirst().place() < position && !isLost(spares.getFirst())) {

@@ -13,7 +13,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -139,7 +138,7 @@ public final class Spares {
         private volatile boolean hasUrged;
 
         Watch(Broker broker) {
-            this.spares = new BrokerSpares(broker, new SafeEnd(cluster.calls(), broker));
+            this.spares = new BrokerSpares(broker);
         }
 
         void add(Spare spare) {
@@ -188,7 +187,9 @@ public final class Spares {
 
         private void ask(Broker broker) {
             isAsking = true;
-            CompletionStage<?> _ = Stages.invoke(spares::freeSafe)
+            CompletionStage<?> _ = cluster.safeEnds()
+                    .ask(broker)
+                    .thenAccept(answer -> spares.freeBefore(answer.safe()))
                     .thenCompose(asked -> urgeIfDue(broker))
                     .whenComplete((done, fault) -> {
                         isAsking = false;
