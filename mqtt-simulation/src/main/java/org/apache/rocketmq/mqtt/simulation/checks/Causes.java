@@ -35,6 +35,10 @@ record Causes(History history, Limits limits, Disturbances faults) {
     /** After this time, gateways do not wait for a slave that copies nothing. */
     private static final long LONGEST_STANDSTILL = 20 * SECOND;
 
+    private static final Disturbance.Kind[] WILL_OBSTACLES = {
+        BROKER_FAILED, NAME_SERVER_FAILED, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT
+    };
+
     /** A copy that is stored again after the loss must be delivered. */
     Optional<Excuse> destroyed(Message message) {
         return Excuse.BROKER_LOST_MESSAGE.when(message.destroyed
@@ -174,17 +178,19 @@ record Causes(History history, Limits limits, Disturbances faults) {
     }
 
     /**
-     * The gateway of the client's last will has been without RocketMQ or the metadata since before this connection.
-     * After a crash, that can be any gateway.
+     * The gateway of an earlier will of the client has been without RocketMQ or the metadata since before the client's next
+     * connection. After a crash, that can be any gateway.
      */
     boolean mayAwaitWill(Connection connection, long to) {
-        Disturbance.Kind[] kinds = {BROKER_FAILED, NAME_SERVER_FAILED, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT};
         return history.connections.stream()
-                .filter(last -> last.next == connection && last.will != null)
-                .flatMap(last -> crashOf(last, connection.accepted).isPresent()
-                        ? faults.during(ANY, to, to, kinds)
-                        : faults.during(last, to, to, kinds))
-                .anyMatch(fault -> fault.from() <= connection.accepted);
+                .filter(earlier -> earlier.will != null && earlier.isFollowedBy(connection))
+                .anyMatch(earlier -> {
+                    long returned = Math.min(Objects.requireNonNull(earlier.next).accepted, connection.accepted);
+                    return (crashOf(earlier, returned).isPresent()
+                                    ? faults.during(ANY, to, to, WILL_OBSTACLES)
+                                    : faults.during(earlier, to, to, WILL_OBSTACLES))
+                            .anyMatch(fault -> fault.from() <= returned);
+                });
     }
 
     Optional<Excuse> unreachable(Connection connection, long from, long to) {

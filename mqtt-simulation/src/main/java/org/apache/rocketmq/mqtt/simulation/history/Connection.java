@@ -97,6 +97,10 @@ public final class Connection {
         return client.isPersistent() && (client.isMqtt5() || !cleanStart);
     }
 
+    public boolean isFollowedBy(Connection later) {
+        return next != null && (next == later || next.isFollowedBy(later));
+    }
+
     /** Whether the client's next CONNECT may have arrived before the last packets of this connection. */
     public boolean mayBeOvertaken() {
         return next != null && next.opened <= ended + SECOND / 2;

@@ -76,6 +76,15 @@ class ConnectionChecksTest {
 
     @ParameterizedTest
     @CsvSource({"1, false", "0, true"})
+    void letsAMessageWaitForTheWillOfTheConnectionBeforeTheLast(int gateway, boolean isLate) {
+        Connection client = withWill(0);
+        story.fault(Disturbance.Kind.NAME_SERVER_FAILED, gateway, 10);
+        publishSlowly(story.reconnect(story.reconnect(client, End.CLOSED, 0), End.CLOSED, 0));
+        assertThat(story.findings().contains("answer-late")).isEqualTo(isLate);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "0, true"})
     void letsAMessageWaitForAWillThatACrashHasPassedToASickGateway(int crashed, boolean isLate) {
         Connection client = withWill(0);
         story.fault(GATEWAY_CRASHED, crashed, 0);
