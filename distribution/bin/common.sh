@@ -480,6 +480,8 @@ has_embedded() {
 status() {
     if has_embedded; then
         say "embedded RocketMQ: running (pid $PID)"
+    elif [ "$MAIN" = gateway ] && [ -f "$(pid_file embedded)" ]; then
+        say "embedded RocketMQ: has died; bin/$SCRIPT start --embedded starts it again"
     fi
     if ! running "$MAIN"; then
         say "$(title "$MAIN"): not running"

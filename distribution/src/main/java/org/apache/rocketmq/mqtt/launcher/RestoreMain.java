@@ -34,9 +34,14 @@ final class RestoreMain implements Callable<Integer> {
     public Integer call() throws IOException {
         Restore.run(file, folders, System.getenv(), metadataOnly).forEach(System.out::println);
         System.out.println(
-                "RocketMQ topics that are younger than the backup may be closed to devices now. After the start, open each with: mqttctl topics open NAME");
+                "Sessions are as they were at the backup: they get the messages since then again, and younger sessions"
+                        + " are gone");
         System.out.println(
-                "If a tenant was deleted and created again since the backup, delete it before its former users can connect");
+                "RocketMQ topics that are younger than the backup may be closed to devices now. After the start, open"
+                        + " each with: mqttctl topics open NAME");
+        System.out.println(
+                "If a tenant was deleted and created again since the backup, delete it before its former users can"
+                        + " connect");
         return 0;
     }
 }

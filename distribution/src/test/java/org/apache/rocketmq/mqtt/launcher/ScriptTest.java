@@ -89,6 +89,18 @@ final class ScriptTest {
         assertThat(home.resolve("run")).isEmptyDirectory();
     }
 
+    @Test
+    void statusAndCheckNameAnEmbeddedRocketMqThatHasDied() throws Exception {
+        Files.writeString(Files.createDirectories(home.resolve("run")).resolve("embedded.pid"), "0\n");
+        String port = Integer.toString(FreePorts.one());
+        Map<String, String> own = Map.of("MQTT_AUTH", "", "MQTT_NAMESRV_ADDR", "", "MQTT_EMBEDDED_NAMESRV_PORT", port);
+
+        assertThat(installed.run(Installation.GATEWAY, own, "status").output())
+                .contains("embedded RocketMQ: has died; bin/mqtt.sh start --embedded starts it again");
+        assertThat(installed.run(Installation.GATEWAY, own, "check").output())
+                .contains("no name server answers: 127.0.0.1:" + port);
+    }
+
     private void installEmbedded() throws IOException {
         Installation.writeClassPath(
                 Files.createDirectories(home.resolve("lib-embedded")).resolve("rocketmq.jar"));
@@ -129,13 +141,13 @@ final class ScriptTest {
         Files.createDirectories(home.resolve("lib-embedded"));
         Path java = Files.createDirectories(folder.resolve("java/bin")).resolve("java");
         Files.writeString(java, """
-                #!/bin/sh
-                case "$*" in
-                    -version) echo 'openjdk version "25.0.1"' >&2 ;;
-                    *role=embedded*) exec tail -f /dev/null ;;
-                    *) echo 'cannot start: a mistake'; exit 2 ;;
-                esac
-                """);
+            #!/bin/sh
+            case "$*" in
+                -version) echo 'openjdk version "25.0.1"' >&2 ;;
+                *role=embedded*) exec tail -f /dev/null ;;
+                *) echo 'cannot start: a mistake'; exit 2 ;;
+            esac
+            """);
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
 
         Outcome refused = installed.run(
@@ -175,12 +187,12 @@ final class ScriptTest {
     void slowStartPrintsTheCurrentStep() throws Exception {
         Path java = Files.createDirectories(folder.resolve("java/bin")).resolve("java");
         Files.writeString(java, """
-                #!/bin/sh
-                [ "$1" != -version ] || { echo 'openjdk version "25.0.1"' >&2; exit; }
-                echo starting: the first thing
-                echo starting: name servers a:1
-                while :; do sleep 0.1; done
-                """);
+            #!/bin/sh
+            [ "$1" != -version ] || { echo 'openjdk version "25.0.1"' >&2; exit; }
+            echo starting: the first thing
+            echo starting: name servers a:1
+            while :; do sleep 0.1; done
+            """);
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
 
         Outcome refused = start(
@@ -198,15 +210,15 @@ final class ScriptTest {
     void startIsRepeatedWithoutACacheWithWhichJavaCrashes() throws Exception {
         Path java = Files.createDirectories(folder.resolve("java/bin")).resolve("java");
         Files.writeString(java, """
-                #!/bin/sh
-                case "$*" in
-                    -version) echo 'openjdk version "25.0.1"' >&2 ;;
-                    *AOTMode=create*) for word; do case $word in -XX:AOTCache=*) echo cache >"${word#*=}" ;; esac; done ;;
-                    *role=gateway-trial*) ;;
-                    *-XX:AOTCache=*) exit 134 ;;
-                    *) echo "cannot start: $*"; exit 2 ;;
-                esac
-                """);
+            #!/bin/sh
+            case "$*" in
+                -version) echo 'openjdk version "25.0.1"' >&2 ;;
+                *AOTMode=create*) for word; do case $word in -XX:AOTCache=*) echo cache >"${word#*=}" ;; esac; done ;;
+                *role=gateway-trial*) ;;
+                *-XX:AOTCache=*) exit 134 ;;
+                *) echo "cannot start: $*"; exit 2 ;;
+            esac
+            """);
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
         Map<String, String> own = Map.of(
                 "JAVA_HOME", folder.resolve("java").toString(),

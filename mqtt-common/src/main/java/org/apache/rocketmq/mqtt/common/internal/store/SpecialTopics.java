@@ -37,7 +37,7 @@ public final class SpecialTopics {
     private static final Map<String, String> MISSING = Map.ofEntries(
             Map.entry("$exclusive", "a shared subscription, $share/NAME/FILTER"),
             Map.entry("$q", "a shared subscription, $share/NAME/FILTER"),
-            Map.entry("$events", "events of clients below $SYS/brokers/"),
+            Map.entry("$events", "$SYS/brokers/#, with a rule that allows it"),
             Map.entry("$file", "ordinary messages"),
             Map.entry("$file-async", "ordinary messages"),
             Map.entry("$file-response", "ordinary messages"),
@@ -121,7 +121,8 @@ public final class SpecialTopics {
         } else if (DottedFilters.isOne(filter) || QueueDefinition.isPseudoFilter(filter)) {
             return filter.firstLevel() + "/ is for AMQP queues (expected: another filter)";
         } else if (PRIVATE_QUEUES.matcher(text).lookingAt()) {
-            return "AMQP queues with generated names are private (expected: a filter outside $amqp/amq.default/amq/gen/)";
+            return "AMQP queues with generated names are private (expected: a filter outside"
+                    + " $amqp/amq.default/amq/gen/)";
         }
         return text.startsWith(API_ANSWERS)
                 ? API_ANSWERS + " is for gateways (expected: another filter)"
