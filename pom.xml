@@ -63,6 +63,7 @@
     <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
     <oauth2-oidc-sdk.version>11.39.1</oauth2-oidc-sdk.version>
     <password4j.version>1.8.4</password4j.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <commons-lang3.version>3.22.0</commons-lang3.version>
     <fastjson2.version>2.0.67</fastjson2.version>
     <snakeyaml.version>2.7</snakeyaml.version>
@@ -439,6 +440,11 @@
         <groupId>com.password4j</groupId>
         <artifactId>password4j</artifactId>
         <version>${password4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>de.siegmar</groupId>
+        <artifactId>fastcsv</artifactId>
+        <version>${fastcsv.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>

@@ -190,6 +190,9 @@
     <allow pkg="com.google.gson"/>
     <allow pkg="picocli"/>
 
+    <subpackage name="imports">
+      <allow pkg="de.siegmar.fastcsv"/>
+    </subpackage>
     <subpackage name="signin">
       <allow pkg="com.nimbusds"/>
     </subpackage>

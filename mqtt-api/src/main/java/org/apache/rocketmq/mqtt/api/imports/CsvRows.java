@@ -1,48 +1,113 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.imports;
 
+import de.siegmar.fastcsv.reader.AbstractBaseCsvCallbackHandler;
+import de.siegmar.fastcsv.reader.CommentStrategy;
+import de.siegmar.fastcsv.reader.CsvParseException;
+import de.siegmar.fastcsv.reader.CsvReader;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.ObjIntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.file.EncodingException;
 
-/** Splits the rows of a table, as a spreadsheet saves them, into cells. Each row is one line. */
-final class CsvRows {
+/** Reads the rows of a table, as a spreadsheet saves them. Reports each row that it does not hand on. Used once. */
+final class CsvRows extends AbstractBaseCsvCallbackHandler<List<CsvRows.Cell>> {
 
-    static final String SEPARATORS = ",;|\\t";
+    static final Pattern SEPARATOR = Pattern.compile("[,;|\\t]");
 
-    private final Pattern cell;
+    /** Without a limit, a quote that is never closed would bring the rest of the file into memory. */
+    private static final int MAX_CELL_LENGTH = 1 << 20;
+
+    private final int firstLine;
+    private final CsvReader.CsvReaderBuilder format;
+    private final List<Cell> cells = new ArrayList<>();
 
     /** @param isQuoted a text in quotes is as it stands; others are without their outer spaces */
     record Cell(String text, boolean isQuoted) {}
 
-    /** @param separators as in a character class */
-    CsvRows(String separators) {
-        cell = Pattern.compile(
-                "\\G *+(?:\"((?:[^\"]|\"\")*+)\" *+|(?!\")([^" + separators + "]*+))([" + separators + "]|\\z)");
+    interface Listener {
+        /**
+         * @param cells without the empty ones at the end; at least one
+         * @throws IllegalArgumentException with the reason, to refuse the row
+         */
+        void row(int line, List<Cell> cells);
     }
 
-    /**
-     * Without the empty cells at the end.
-     *
-     * @throws IllegalArgumentException if quotes are wrong
-     */
-    List<Cell> cellsOf(String line) {
-        List<Cell> cells = new ArrayList<>();
-        Matcher next = cell.matcher(line);
-        do {
-            if (!next.find()) {
-                throw new IllegalArgumentException(
-                        "quotes in cell " + (cells.size() + 1) + " (expected: at both ends, in one line)");
+    /** @param sample its first separator is that of the table */
+    CsvRows(String sample, int firstLine, CommentStrategy comments) {
+        Matcher separator = SEPARATOR.matcher(sample);
+        this.firstLine = firstLine;
+        this.format = CsvReader.builder()
+                .fieldSeparator(separator.find() ? separator.group() : ",")
+                .commentStrategy(comments)
+                .trimWhitespacesAroundQuotes(true)
+                .allowUnclosedQuote(false)
+                .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
+                .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
+                .maxBufferSize(MAX_CELL_LENGTH);
+    }
+
+    /** @param faults gets the reason and the line, but no text of the row: that may be a password */
+    void read(Reader text, Listener listener, ObjIntConsumer<String> faults) throws IOException {
+        try {
+            for (List<Cell> row : format.build(this, text)) {
+                try {
+                    handOn(row, listener);
+                } catch (IllegalArgumentException e) {
+                    faults.accept(String.valueOf(e.getMessage()), line());
+                }
             }
-            cells.add(
-                    next.group(1) == null
-                            ? new Cell(next.group(2).strip(), false)
-                            : new Cell(next.group(1).replace("\"\"", "\""), true));
-        } while (!next.group(3).isEmpty());
-        while (!cells.isEmpty() && cells.get(cells.size() - 1).text.isEmpty()) {
-            cells.remove(cells.size() - 1);
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
+        } catch (CsvParseException e) {
+            if (e.getCause() instanceof EncodingException encoding) {
+                throw encoding;
+            }
+            // It is not known where the next row begins.
+            faults.accept(
+                    "quotes in cell " + (cells.size() + 1) + " (expected: at both ends of at most " + MAX_CELL_LENGTH
+                            + " characters); later lines are not read",
+                    line());
         }
-        return cells;
+    }
+
+    private void handOn(List<Cell> row, Listener listener) {
+        // A forgotten quote looks the same, and hides the rows up to the next quote.
+        if (row.stream().anyMatch(cell -> cell.text.contains("\n") || cell.text.contains("\r"))) {
+            throw new IllegalArgumentException("a line break within quotes (expected: each row in one line)");
+        }
+        if (!row.isEmpty()) {
+            listener.row(line(), row);
+        }
+    }
+
+    private int line() {
+        return firstLine - 1 + Math.toIntExact(getStartingLineNumber());
+    }
+
+    @Override
+    protected void handleBegin(long line) {
+        cells.clear();
+    }
+
+    @Override
+    protected void handleField(int index, char[] buffer, int offset, int length, boolean isQuoted) {
+        String text = new String(buffer, offset, length);
+        cells.add(new Cell(isQuoted ? text : text.strip(), isQuoted));
+    }
+
+    @Override
+    protected List<Cell> buildRecord() {
+        return cells.reversed().stream()
+                .dropWhile(cell -> cell.text.isEmpty())
+                .toList()
+                .reversed();
     }
 }

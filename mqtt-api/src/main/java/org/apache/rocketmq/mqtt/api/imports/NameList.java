@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.imports;
 
+import de.siegmar.fastcsv.reader.CommentStrategy;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.api.imports.CsvRows.Cell;
 import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
@@ -31,14 +36,14 @@ public final class NameList {
 
     private static final Pattern OUTER_SPACES = Pattern.compile("^\\h+|\\h+$");
     private static final Pattern SEPARATOR_HINT = Pattern.compile("sep=.");
-    private static final Pattern MORE_THAN_A_NAME = Pattern.compile("\\h(#|//|\\h)|[，；]");
+    private static final Pattern MORE_THAN_A_NAME = Pattern.compile("\\h(#|//|\\h)|[，；]|" + CsvRows.SEPARATOR);
     private static final Pattern STRAY_QUOTES = Pattern.compile("[\"“”„`]|^['‘’]");
     private static final Pattern ROUNDED_NUMBER = Pattern.compile("\\d[.,]\\d+E\\+\\d+");
 
     /** How certificates and keys, XML, JSON and INI files begin. Their lines would otherwise pass as names. */
     private static final Pattern OTHER_FORMAT = Pattern.compile("^(---|[<{\\[])");
 
-    private static final CsvRows ROWS = new CsvRows(CsvRows.SEPARATORS);
+    private static final Pattern COMMENT_OR_QUOTED = Pattern.compile("(?m)^#.*|\"[^\"]*\"");
 
     /** A line of the text, counted from 1. */
     public record Line(int number, String text) {}
@@ -50,17 +55,15 @@ public final class NameList {
     private int column = -1;
 
     public NameList(String text) {
-        List<String> lines = text.lines().toList();
-        for (int i = 0; i < lines.size(); i++) {
-            String line = trimmed(lines.get(i));
-            if (line.startsWith("#") || SEPARATOR_HINT.matcher(line).matches()) {
-                continue;
-            }
-            try {
-                add(i + 1, ROWS.cellsOf(line));
-            } catch (IllegalArgumentException e) {
-                faults.add(new Line(i + 1, String.valueOf(e.getMessage())));
-            }
+        String table = text.lines()
+                .map(NameList::trimmed)
+                .map(line -> SEPARATOR_HINT.matcher(line).matches() ? "" : line)
+                .collect(Collectors.joining("\n"));
+        try {
+            new CsvRows(COMMENT_OR_QUOTED.matcher(table).replaceAll(""), 1, CommentStrategy.SKIP)
+                    .read(new StringReader(table), this::add, (reason, line) -> faults.add(new Line(line, reason)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

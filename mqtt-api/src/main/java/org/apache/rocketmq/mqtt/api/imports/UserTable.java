@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.imports;
 
+import de.siegmar.fastcsv.reader.CommentStrategy;
 import java.io.IOException;
 import java.io.LineNumberReader;
+import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
+import java.util.function.ObjIntConsumer;
 
 /** Reads users from a table of EMQX 5, or from one with the columns {@code username} and {@code password}. */
 final class UserTable {
@@ -21,21 +22,20 @@ final class UserTable {
     /** Other names for the column {@code user_id}. The first one that a table has counts. */
     private static final List<String> USER_COLUMNS = List.of("username", "user_name", "用户名", "user", "login", "name");
 
-    private static final Pattern SEPARATOR = Pattern.compile("[" + CsvRows.SEPARATORS + "]");
+    private final EmqxUsers users;
 
-    private final CsvRows rows;
+    /** Empty until the header is read. */
+    private List<String> headings = List.of();
 
-    private UserTable(String header) {
-        rows = new CsvRows(SEPARATOR
-                .matcher(header)
-                .results()
-                .map(MatchResult::group)
-                .findFirst()
-                .orElse(","));
+    private final List<String> columns = new ArrayList<>();
+    private boolean isOfEmqx;
+
+    private UserTable(EmqxUsers users) {
+        this.users = users;
     }
 
     static boolean isHeader(String line) {
-        List<String> columns = SEPARATOR
+        List<String> columns = CsvRows.SEPARATOR
                 .splitAsStream(line.replace("\"", ""))
                 .map(UserTable::columnOf)
                 .toList();
@@ -57,15 +57,23 @@ final class UserTable {
                 contents.note("line " + text.getLineNumber() + " stands before the header, and is ignored");
             }
         }
-        if (header != null) {
-            new UserTable(header).readRows(header, text, new EmqxUsers(hashes, contents));
+        if (header == null) {
+            return;
+        }
+        UserTable table = new UserTable(new EmqxUsers(hashes, contents));
+        ObjIntConsumer<String> faults = (reason, line) -> contents.fault(line, reason, false);
+        new CsvRows(header, text.getLineNumber(), CommentStrategy.NONE)
+                .read(new StringReader(header), (line, cells) -> table.useHeader(textsOf(cells)), faults);
+        if (!table.headings.isEmpty()) {
+            new CsvRows(header, text.getLineNumber() + 1, CommentStrategy.NONE)
+                    .read(text, (line, cells) -> table.add(line, textsOf(cells)), faults);
         }
     }
 
-    private void readRows(String header, LineNumberReader text, EmqxUsers users) throws IOException {
-        List<String> columns = new ArrayList<>(
-                cellsOf(header).stream().map(UserTable::columnOf).toList());
-        boolean isOfEmqx = columns.contains(USER_ID);
+    private void useHeader(List<String> cells) {
+        headings = cells;
+        cells.stream().map(UserTable::columnOf).forEach(columns::add);
+        isOfEmqx = columns.contains(USER_ID);
         if (!isOfEmqx) {
             USER_COLUMNS.stream()
                     .filter(columns::contains)
@@ -78,30 +86,22 @@ final class UserTable {
         if (columns.contains(PASSWORD_HASH) && !columns.contains("salt")) {
             users.contents().note("no column salt, so the hashes are taken to have none");
         }
-        for (String line = text.readLine(); line != null; line = text.readLine()) {
-            try {
-                List<String> cells = cellsOf(line);
-                if (!cells.isEmpty() && !line.equals(header)) {
-                    Map<String, String> entry = entryOf(columns, cells);
-                    String password = entry.getOrDefault(PASSWORD, "");
-                    if (!isOfEmqx && ForeignFile.isHash(password)) { // as a password, it would lock the user out
-                        users.contents()
-                                .user(
-                                        text.getLineNumber(),
-                                        entry.getOrDefault(USER_ID, ""),
-                                        false,
-                                        () -> new Secret(password, true));
-                    } else {
-                        users.add(text.getLineNumber(), entry);
-                    }
-                }
-            } catch (IllegalArgumentException e) {
-                users.contents().fault(text.getLineNumber(), e.getMessage(), false);
-            }
+    }
+
+    private void add(int line, List<String> cells) {
+        if (cells.equals(headings)) { // of concatenated files
+            return;
+        }
+        Map<String, String> entry = entryOf(cells);
+        String password = entry.getOrDefault(PASSWORD, "");
+        if (!isOfEmqx && ForeignFile.isHash(password)) { // as a password, it would lock the user out
+            users.contents().user(line, entry.getOrDefault(USER_ID, ""), false, () -> new Secret(password, true));
+        } else {
+            users.add(line, entry);
         }
     }
 
-    private static Map<String, String> entryOf(List<String> columns, List<String> cells) {
+    private Map<String, String> entryOf(List<String> cells) {
         if (cells.size() > columns.size()) {
             throw new IllegalArgumentException(
                     cells.size() + " cells (expected: " + columns.size() + ", as in the header)");
@@ -116,7 +116,7 @@ final class UserTable {
         return entry;
     }
 
-    private List<String> cellsOf(String line) {
-        return rows.cellsOf(line).stream().map(CsvRows.Cell::text).toList();
+    private static List<String> textsOf(List<CsvRows.Cell> cells) {
+        return cells.stream().map(CsvRows.Cell::text).toList();
     }
 }

@@ -61,6 +61,40 @@ final class ForeignFileTest {
         assertThat(faults).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void makesNoUserOfTheLinesOfAQuotedCell(String end) throws IOException {
+        read(String.join(
+                end, "title", "username,password,note", "ann,a,\"moved to", "hall,7", "east\"", "bob,b", ",c"));
+
+        assertThat(users).containsExactly("bob:b");
+        assertThat(faults).hasSize(2).startsWith("3: a line break within quotes (expected: each row in one line)");
+        assertThat(faults.getLast()).startsWith("7: ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"secret", "\"sec\"ret"})
+    void stopsAtAWrongQuoteWithoutShowingItsCell(String password) throws IOException {
+        read("username,password\nann,a\nbob," + password + "\ncat,c\n");
+
+        assertThat(users).containsExactly("ann:a");
+        assertThat(faults)
+                .singleElement()
+                .asString()
+                .startsWith("3: quotes in cell 2")
+                .endsWith("later lines are not read")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void namesAnotherEncodingFarDownInATable() throws IOException {
+        String text = "username,password\n" + ",\n".repeat(600_000) + "jürgen,a\n";
+
+        read(text.getBytes(StandardCharsets.ISO_8859_1), HashKind.AUTO);
+
+        assertThat(faults).singleElement().asString().startsWith("600002: ").contains("not UTF-8");
+    }
+
     @Test
     void takesNoHashInSuchATableForAPassword() throws IOException {
         String bcrypt = "$2b$10$" + "a".repeat(53);
@@ -88,14 +122,14 @@ final class ForeignFileTest {
     @Test
     void ordersTheRulesOfMosquittoAsItAsksThem() throws IOException {
         assertThat(read("""
-        topic read public/%u
-        pattern write d/%c/#
-        user ann lee
-        topic home/#
-        topic deny home/my safe
-        pattern deny d/%u/x
-        topic readwrite $SYS/#
-        """).rules())
+            topic read public/%u
+            pattern write d/%c/#
+            user ann lee
+            topic home/#
+            topic deny home/my safe
+            pattern deny d/%u/x
+            topic readwrite $SYS/#
+            """).rules())
                 .containsExactly(
                         "deny subscribe topic=$SYS/brokers/#",
                         "deny both user=\"ann lee\" topic=\"home/my safe\"",
@@ -112,12 +146,12 @@ final class ForeignFileTest {
     @Test
     void translatesTheRulesOfEmqx() throws IOException {
         assertThat(read("""
-        %% comment
-        {allow, {username, {re, "^(a|b)\\\\.x"}}, subscribe, ["d/${clientid}", {eq, "d/#"}]}.
-        {deny, {'and', [{client, <<"c">>}, {ipaddrs, ["10.1.2.3/8"]}]},
-            {publish, [{qos, 2}, {retain, true}]}, ["u/%u"]}. % comment
-        {allow, all}.
-        """).rules())
+            %% comment
+            {allow, {username, {re, "^(a|b)\\\\.x"}}, subscribe, ["d/${clientid}", {eq, "d/#"}]}.
+            {deny, {'and', [{client, <<"c">>}, {ipaddrs, ["10.1.2.3/8"]}]},
+                {publish, [{qos, 2}, {retain, true}]}, ["u/%u"]}. % comment
+            {allow, all}.
+            """).rules())
                 .containsExactly(
                         "allow subscribe user=\"a.x*\" topic=d/%c",
                         "allow subscribe user=\"a.x*\" filter=d/#",
@@ -131,10 +165,10 @@ final class ForeignFileTest {
     @ValueSource(strings = {"#", "+/#"})
     void aDenialOfAllTopicsOfEmqxCoversThoseWithDollar(String filter) throws IOException {
         assertThat(read("""
-        {deny, {user, "guest"}, pubsub, ["FILTER"]}.
-        {deny, all, subscribe, [{eq, "FILTER"}]}.
-        {allow, {user, "ann"}, pubsub, ["FILTER"]}.
-        """.replace("FILTER", filter)).rules())
+            {deny, {user, "guest"}, pubsub, ["FILTER"]}.
+            {deny, all, subscribe, [{eq, "FILTER"}]}.
+            {allow, {user, "ann"}, pubsub, ["FILTER"]}.
+            """.replace("FILTER", filter)).rules())
                 .containsExactly(
                         "deny both user=guest",
                         "deny subscribe filter=\"" + filter + "\"",
@@ -144,11 +178,11 @@ final class ForeignFileTest {
     @Test
     void noLaterRuleOfEmqxAllowsATopicWithDollarThatAWildcardHasDenied() throws IOException {
         assertThat(read("""
-        {deny, {user, "guest"}, publish, ["+/down/#"]}.
-        {allow, all, all, ["$thing/#", "$thing/a", "${clientid}/a"]}.
-        {allow, {ipaddr, "10.0.0.1"}, all, all}.
-        {allow, all}.
-        """).rules())
+            {deny, {user, "guest"}, publish, ["+/down/#"]}.
+            {allow, all, all, ["$thing/#", "$thing/a", "${clientid}/a"]}.
+            {allow, {ipaddr, "10.0.0.1"}, all, all}.
+            {allow, all}.
+            """).rules())
                 .containsExactly(
                         "deny publish user=guest topic=\"+/down/#\"",
                         "deny publish user=guest topic=\"$thing/down/#\"",
@@ -164,14 +198,14 @@ final class ForeignFileTest {
     @Test
     void namesEachLineThatItCannotTranslate() throws IOException {
         Contents contents = read("""
-        {allow, {user, {re, "(a+)+"}}, all, ["a"]}.
-        {allow, {user, "a*"}, all, ["a"]}.
+            {allow, {user, {re, "(a+)+"}}, all, ["a"]}.
+            {allow, {user, "a*"}, all, ["a"]}.
 
-        {deny, {zone, "z"}, all, ["a"]}.
-        {deny, all all}.
-        {allow, all, all, ["${zone}"]}.
-        {allow, all}.
-        """);
+            {deny, {zone, "z"}, all, ["a"]}.
+            {deny, all all}.
+            {allow, all, all, ["${zone}"]}.
+            {allow, all}.
+            """);
 
         assertThat(faults).map(fault -> fault.substring(0, 2)).containsExactly("1:", "2:", "4:", "5:", "6:");
         assertThat(contents.lacksDenial()).isTrue();
@@ -197,13 +231,13 @@ final class ForeignFileTest {
     @Test
     void readsTheExportOfEmqx4() throws IOException {
         Contents contents = read("""
-        {"version":"4.4","users":[{"username":"admin"}],"auth_mnesia":[
-        {"login":"a","type":"username","password":"STORED"},
-        {"login":"c","type":"clientid","password":"STORED"}],"acl_mnesia":[
-        {"type":"all","topic":"a","action":"pub","access":"allow","created_at":1},
-        {"type":"all","topic":"b","action":"sub","access":"deny","created_at":2},
-        {"type":"clientid","type_value":"c","topic":"%c","action":"pub","access":"allow","created_at":0}]}
-        """.replace(
+            {"version":"4.4","users":[{"username":"admin"}],"auth_mnesia":[
+            {"login":"a","type":"username","password":"STORED"},
+            {"login":"c","type":"clientid","password":"STORED"}],"acl_mnesia":[
+            {"type":"all","topic":"a","action":"pub","access":"allow","created_at":1},
+            {"type":"all","topic":"b","action":"sub","access":"deny","created_at":2},
+            {"type":"clientid","type_value":"c","topic":"%c","action":"pub","access":"allow","created_at":0}]}
+            """.replace(
                         "STORED", Base64.getEncoder().encodeToString(("salt" + HEX).getBytes(StandardCharsets.UTF_8))));
 
         assertThat(users).containsExactly("a:$md5$prefix" + SALT_AND_HASH);
@@ -291,18 +325,18 @@ final class ForeignFileTest {
     @Test
     void translatesDynamicSecurity() throws IOException {
         String text = """
-                {"clients": [
-                  {"username": "a", "password": "aA==", "salt": "cw==", "iterations": 101, "roles": [{"rolename": "own"}]},
-                  {"username": "b", "clientid": "c", "roles": [{"rolename": "own"}]},
-                  {"username": "off", "disabled": true, "encoded_password": "x", "roles": [{"rolename": "own"}]}],
-                 "groups": [{"groupname": "g", "roles": [{"rolename": "wide"}], "clients": [{"username": "a"}]}],
-                 "roles": [
-                  {"rolename": "own", "acls": [{"acltype": "publishClientSend", "topic": "d/%u", "allow": true}]},
-                  {"rolename": "wide", "acls": [
-                    {"acltype": "subscribePattern", "topic": "d/#", "allow": true},
-                    {"acltype": "publishClientReceive", "topic": "+/+", "allow": true},
-                    {"acltype": "publishClientReceive", "topic": "d/x", "allow": false, "priority": 1}]}]}
-                """.replace("\n", "\r\n");
+            {"clients": [
+              {"username": "a", "password": "aA==", "salt": "cw==", "iterations": 101, "roles": [{"rolename": "own"}]},
+              {"username": "b", "clientid": "c", "roles": [{"rolename": "own"}]},
+              {"username": "off", "disabled": true, "encoded_password": "x", "roles": [{"rolename": "own"}]}],
+             "groups": [{"groupname": "g", "roles": [{"rolename": "wide"}], "clients": [{"username": "a"}]}],
+             "roles": [
+              {"rolename": "own", "acls": [{"acltype": "publishClientSend", "topic": "d/%u", "allow": true}]},
+              {"rolename": "wide", "acls": [
+                {"acltype": "subscribePattern", "topic": "d/#", "allow": true},
+                {"acltype": "publishClientReceive", "topic": "+/+", "allow": true},
+                {"acltype": "publishClientReceive", "topic": "d/x", "allow": false, "priority": 1}]}]}
+            """.replace("\n", "\r\n");
 
         assertThat(read(text.getBytes(StandardCharsets.UTF_16), HashKind.AUTO).rules())
                 .containsExactly(
@@ -321,10 +355,10 @@ final class ForeignFileTest {
     @Test
     void namesARightOfDynamicSecurityToAGroup() throws IOException {
         String text = """
-                {"clients": [{"username": "worker", "roles": [{"rolename": "work"}]}],
-                 "roles": [{"rolename": "work", "acls": [
-                   {"acltype": "subscribePattern", "topic": "$share/workers/orders/#", "allow": true}]}]}
-                """;
+            {"clients": [{"username": "worker", "roles": [{"rolename": "work"}]}],
+             "roles": [{"rolename": "work", "acls": [
+               {"acltype": "subscribePattern", "topic": "$share/workers/orders/#", "allow": true}]}]}
+            """;
 
         assertThat(read(text).rules()).containsExactly("deny join", "deny both");
         assertThat(faults).singleElement().asString().startsWith("role work: $share/workers/orders/#");
