@@ -106,25 +106,26 @@ final class AccessControl {
             Host host) {
         Method method = methods.get(index);
         boolean isLast = index == methods.size() - 1;
-        if (method instanceof AccessSettings.Hmac hmac) {
-            chain.then("hmac", new HmacAuthenticator(hmac.username(), hmac.secretKey()), true);
-        } else if (method instanceof AccessSettings.Users users) {
-            chain.then("file", new FileAuthenticator(host, users.settings(), stored, isLast, scheduler, meters), true);
-        } else if (method instanceof AccessSettings.Jwt jwt) {
-            chain.then("jwt", new JwtAuthenticator(host, jwt.settings(), scheduler, meters), true);
-        } else if (method instanceof AccessSettings.Certificate certificate) {
-            chain.then(
-                    "x509",
-                    new X509Authenticator(certificate.name(), certificate.as(), certificate.tenantPart(), host),
-                    false);
-        } else if (method instanceof AccessSettings.Http http) {
-            chain.then("http", new HttpAuthenticator(host, http.settings(), meters), true);
-        } else if (method instanceof AccessSettings.Own own) {
-            chain.then("plugin", Plugin.load(own, Authenticator.class), false);
-        } else if (method instanceof AccessSettings.Anonymous) {
-            chain.then("anonymous", forGuests(new AnonymousAuthenticator(), methods), false);
-        } else if (method instanceof AccessSettings.LocalAnonymous) {
-            chain.then("anonymous", forGuests(AccessControl::acceptLocal, methods), false);
+        switch (method) {
+            case AccessSettings.Hmac hmac ->
+                chain.then("hmac", new HmacAuthenticator(hmac.username(), hmac.secretKey()), true);
+            case AccessSettings.Users users ->
+                chain.then(
+                        "file", new FileAuthenticator(host, users.settings(), stored, isLast, scheduler, meters), true);
+            case AccessSettings.Jwt jwt ->
+                chain.then("jwt", new JwtAuthenticator(host, jwt.settings(), scheduler, meters), true);
+            case AccessSettings.Certificate certificate ->
+                chain.then(
+                        "x509",
+                        new X509Authenticator(certificate.name(), certificate.as(), certificate.tenantPart(), host),
+                        false);
+            case AccessSettings.Http http ->
+                chain.then("http", new HttpAuthenticator(host, http.settings(), meters), true);
+            case AccessSettings.Own own -> chain.then("plugin", Plugin.load(own, Authenticator.class), false);
+            case AccessSettings.Anonymous _ ->
+                chain.then("anonymous", forGuests(new AnonymousAuthenticator(), methods), false);
+            case AccessSettings.LocalAnonymous _ ->
+                chain.then("anonymous", forGuests(AccessControl::acceptLocal, methods), false);
         }
     }
 

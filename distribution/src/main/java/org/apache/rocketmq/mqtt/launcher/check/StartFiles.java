@@ -76,13 +76,18 @@ final class StartFiles {
     }
 
     private void method(AccessSettings.Method method) {
-        if (method instanceof AccessSettings.Users users) {
-            read(() -> AuthFiles.checkUsers(users.settings().file()));
-        } else if (method instanceof AccessSettings.Jwt jwt) {
-            Optional.ofNullable(jwt.settings().keysFile())
-                    .ifPresent(file -> measured(meters -> AuthFiles.checkKeys(file, meters)));
-        } else if (method instanceof AccessSettings.Own own) {
-            plugin(own, Authenticator.class);
+        switch (method) {
+            case AccessSettings.Users users ->
+                read(() -> AuthFiles.checkUsers(users.settings().file()));
+            case AccessSettings.Jwt jwt ->
+                Optional.ofNullable(jwt.settings().keysFile())
+                        .ifPresent(file -> measured(meters -> AuthFiles.checkKeys(file, meters)));
+            case AccessSettings.Own own -> plugin(own, Authenticator.class);
+            case AccessSettings.Anonymous _,
+                    AccessSettings.LocalAnonymous _,
+                    AccessSettings.Hmac _,
+                    AccessSettings.Certificate _,
+                    AccessSettings.Http _ -> {}
         }
     }
 

@@ -18,6 +18,9 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.DeadLetter;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.NotSubscribed;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.Refused;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.Subscribed;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.jspecify.annotations.Nullable;
 
@@ -126,14 +129,14 @@ public final class ClientHistory {
     }
 
     void add(ClientEvent event) {
-        if (event.change() instanceof Connected || event.change() instanceof Disconnected) {
-            if (!connections.add(event)) {
-                others.add(event);
+        switch (event.change()) {
+            case Connected _, Disconnected _ -> {
+                if (!connections.add(event)) {
+                    others.add(event);
+                }
             }
-        } else if (event.change() instanceof NotSubscribed
-                || event.change() instanceof MessagesExpired
-                || event.change() instanceof DeadLetter) {
-            others.add(event);
+            case NotSubscribed _, MessagesExpired _, DeadLetter _ -> others.add(event);
+            case Subscribed _, Unsubscribed _, Refused _ -> {}
         }
     }
 

@@ -5,7 +5,9 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.DeadLetter;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.NotSubscribed;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.Refused;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Subscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Successor;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
@@ -34,26 +36,30 @@ public record TracedEvents(Tracer tracer) implements ClientEvents {
 
     private void trace(ClientEvent event) {
         ClientId client = event.client();
-        if (event.change() instanceof Connected connected) {
-            ClientEvent.Connection connection = connected.connection();
-            tracer.add(TraceStep.of(
-                    Kind.CONNECTED,
-                    client,
-                    (connection.protocol().startsWith("AMQP") ? "" : "MQTT ") + connection.protocol() + ", from "
-                            + connection.address()));
-        } else if (event.change() instanceof Disconnected disconnected) {
-            tracer.add(TraceStep.of(Kind.DISCONNECTED, client, reasonOf(disconnected)));
-        } else if (event.change() instanceof Subscribed subscribed) {
-            subscribed
-                    .subscriptions()
-                    .forEach(each -> tracer.add(
-                            TraceStep.of(Kind.SUBSCRIBED, client, each.filter().value(), each.qos(), "")));
-        } else if (event.change() instanceof Unsubscribed unsubscribed) {
-            unsubscribed
-                    .filters()
-                    .forEach(each -> tracer.add(TraceStep.of(Kind.UNSUBSCRIBED, client, each.value(), null, "")));
-        } else if (event.change() instanceof DeadLetter letter) {
-            tracer.add(TraceStep.of(Kind.DEAD_LETTER, client, letter.topic().value(), letter.qos(), letter.reason()));
+        switch (event.change()) {
+            case Connected connected -> {
+                ClientEvent.Connection connection = connected.connection();
+                tracer.add(TraceStep.of(
+                        Kind.CONNECTED,
+                        client,
+                        (connection.protocol().startsWith("AMQP") ? "" : "MQTT ") + connection.protocol() + ", from "
+                                + connection.address()));
+            }
+            case Disconnected disconnected ->
+                tracer.add(TraceStep.of(Kind.DISCONNECTED, client, reasonOf(disconnected)));
+            case Subscribed subscribed ->
+                subscribed
+                        .subscriptions()
+                        .forEach(each -> tracer.add(TraceStep.of(
+                                Kind.SUBSCRIBED, client, each.filter().value(), each.qos(), "")));
+            case Unsubscribed unsubscribed ->
+                unsubscribed
+                        .filters()
+                        .forEach(each -> tracer.add(TraceStep.of(Kind.UNSUBSCRIBED, client, each.value(), null, "")));
+            case DeadLetter letter ->
+                tracer.add(
+                        TraceStep.of(Kind.DEAD_LETTER, client, letter.topic().value(), letter.qos(), letter.reason()));
+            case NotSubscribed _, MessagesExpired _, Refused _ -> {}
         }
     }
 

@@ -139,50 +139,63 @@ public record SessionState(
         Map<QueueName, Map<String, Long>> newOffsets = new LinkedHashMap<>(offsets);
         Map<QueueName, Map<String, KnownEntry>> newEntries = new LinkedHashMap<>(knownEntries);
         for (SessionChange change : changes) {
-            changeOffsets(change, newPositions, newOffsets);
-            if (change instanceof SessionChange.Subscribed subscribed) {
-                newSubscriptions.put(subscribed.filter(), subscribed.qos());
-                newPositions.putIfAbsent(subscribed.queue(), subscribed.from());
-                if (subscribed.options().equals(SubscriptionOptions.NONE)) {
-                    newOptions.remove(subscribed.filter());
-                } else {
-                    newOptions.put(subscribed.filter(), subscribed.options());
+            switch (change) {
+                case SessionChange.Subscribed subscribed -> {
+                    newSubscriptions.put(subscribed.filter(), subscribed.qos());
+                    newPositions.putIfAbsent(subscribed.queue(), subscribed.from());
+                    if (subscribed.options().equals(SubscriptionOptions.NONE)) {
+                        newOptions.remove(subscribed.filter());
+                    } else {
+                        newOptions.put(subscribed.filter(), subscribed.options());
+                    }
                 }
-            } else if (change instanceof SessionChange.Unsubscribed unsubscribed) {
-                newSubscriptions.remove(unsubscribed.filter());
-                newPositions.remove(unsubscribed.queue());
-                newOptions.remove(unsubscribed.filter());
-                newAhead.remove(unsubscribed.queue());
-                newEntries.remove(unsubscribed.queue());
-            } else if (change instanceof SessionChange.SawEntry saw && newPositions.containsKey(saw.queue())) {
-                newEntries.put(
-                        saw.queue(),
-                        Ordered.with(newEntries.getOrDefault(saw.queue(), Map.of()), saw.broker(), saw.entry()));
-            } else if (change instanceof SessionChange.Moved moved) {
-                newPositions.compute(
-                        moved.queue(),
-                        (queue, from) ->
-                                (from == null ? StartPoint.EARLIEST : from).with(moved.broker(), moved.place()));
-                List<Long> before =
-                        newAhead.getOrDefault(moved.queue(), Map.of()).get(moved.broker());
-                if (before != null) {
-                    setAhead(
-                            new SessionChange.SentAhead(moved.queue(), moved.broker(), before), newPositions, newAhead);
+                case SessionChange.Unsubscribed unsubscribed -> {
+                    newSubscriptions.remove(unsubscribed.filter());
+                    newPositions.remove(unsubscribed.queue());
+                    newOptions.remove(unsubscribed.filter());
+                    newAhead.remove(unsubscribed.queue());
+                    newEntries.remove(unsubscribed.queue());
+                    newOffsets.remove(unsubscribed.queue());
                 }
-            } else if (change instanceof SessionChange.SentAhead ahead) {
-                setAhead(ahead, newPositions, newAhead);
-            } else if (change instanceof SessionChange.Sent sent) {
-                send(sent.delivery(), newInflight);
-            } else if (change instanceof SessionChange.Taken taken) {
-                send(taken.delivery(), newInflight);
-            } else if (change instanceof SessionChange.Released released) {
-                newInflight.computeIfPresent(released.packetId(), (packetId, before) -> before.release());
-            } else if (change instanceof SessionChange.Completed completed) {
-                newInflight.remove(completed.packetId());
-            } else if (change instanceof SessionChange.Received publish) {
-                newReceived.put(publish.packetId(), publish.key());
-            } else if (change instanceof SessionChange.Forgotten forgotten) {
-                newReceived.remove(forgotten.packetId());
+                case SessionChange.SawEntry saw
+                when newPositions.containsKey(saw.queue()) ->
+                    newEntries.put(
+                            saw.queue(),
+                            Ordered.with(newEntries.getOrDefault(saw.queue(), Map.of()), saw.broker(), saw.entry()));
+                case SessionChange.ReachedOffset reached
+                when newPositions.containsKey(reached.queue()) ->
+                    newOffsets.put(
+                            reached.queue(),
+                            Ordered.with(
+                                    newOffsets.getOrDefault(reached.queue(), Map.of()),
+                                    reached.broker(),
+                                    reached.offset()));
+                case SessionChange.SawEntry _,
+                        SessionChange.ReachedOffset _ -> {} // of a queue that the session no longer reads
+                case SessionChange.Moved moved -> {
+                    forgetOffset(moved, newPositions, newOffsets);
+                    newPositions.compute(
+                            moved.queue(),
+                            (queue, from) ->
+                                    (from == null ? StartPoint.EARLIEST : from).with(moved.broker(), moved.place()));
+                    List<Long> before =
+                            newAhead.getOrDefault(moved.queue(), Map.of()).get(moved.broker());
+                    if (before != null) {
+                        setAhead(
+                                new SessionChange.SentAhead(moved.queue(), moved.broker(), before),
+                                newPositions,
+                                newAhead);
+                    }
+                }
+                case SessionChange.SentAhead ahead -> setAhead(ahead, newPositions, newAhead);
+                case SessionChange.Sent sent -> send(sent.delivery(), newInflight);
+                case SessionChange.Taken taken -> send(taken.delivery(), newInflight);
+                case SessionChange.Released released ->
+                    newInflight.computeIfPresent(released.packetId(), (packetId, before) -> before.release());
+                case SessionChange.Completed completed -> newInflight.remove(completed.packetId());
+                case SessionChange.Received publish -> newReceived.put(publish.packetId(), publish.key());
+                case SessionChange.Forgotten forgotten -> newReceived.remove(forgotten.packetId());
+                case SessionChange.ExpiresAfter _ -> {} // the store keeps it beside the state
             }
         }
         return new SessionState(
@@ -197,16 +210,9 @@ public record SessionState(
     }
 
     /** @param positions before the change */
-    private static void changeOffsets(
-            SessionChange change, Map<QueueName, StartPoint> positions, Map<QueueName, Map<String, Long>> all) {
-        if (change instanceof SessionChange.Unsubscribed unsubscribed) {
-            all.remove(unsubscribed.queue());
-        } else if (change instanceof SessionChange.ReachedOffset reached && positions.containsKey(reached.queue())) {
-            all.put(
-                    reached.queue(),
-                    Ordered.with(all.getOrDefault(reached.queue(), Map.of()), reached.broker(), reached.offset()));
-        } else if (change instanceof SessionChange.Moved moved
-                && positions.getOrDefault(moved.queue(), StartPoint.EARLIEST).at(moved.broker()) != moved.place()) {
+    private static void forgetOffset(
+            SessionChange.Moved moved, Map<QueueName, StartPoint> positions, Map<QueueName, Map<String, Long>> all) {
+        if (positions.getOrDefault(moved.queue(), StartPoint.EARLIEST).at(moved.broker()) != moved.place()) {
             all.computeIfPresent(moved.queue(), (queue, before) -> {
                 Map<String, Long> others = new LinkedHashMap<>(before);
                 others.remove(moved.broker());

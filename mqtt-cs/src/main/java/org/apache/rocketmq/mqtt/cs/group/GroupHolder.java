@@ -212,28 +212,35 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     /** Handles a request of another gateway. Returns false if its members must wait until the session is ready. */
     boolean handle(String node, GroupCall call) {
-        if (call instanceof GroupCall.Members members) {
-            changeRemote(() -> remote.update(node, members));
-            // After a yes, the other gateway sends its SUBACK. If the session were not ready, it could start behind a
-            // message that is published after that SUBACK. A list without members is a search for the holder, which we
-            // can answer at once. (OtherGatewayTest#membersOfAnotherGatewayWaitUntilTheSessionIsReady)
-            return joining == null || members.members().isEmpty();
-        } else if (call instanceof GroupCall.Answers answers) {
-            remote.answered(node, answers.answers());
-            expected.checkOrder();
-        } else if (call instanceof GroupCall.Leave leave) {
-            changeRemote(() -> remote.leave(node, leave));
-        } else if (call instanceof GroupCall.Moves moves) {
-            GroupMember member = remote.find(node, moves.member());
-            if (member != null) {
-                remote.remove(node, moves.member());
-                moved(member, moves.kept(), Duration.ofMillis(moves.patienceMillis()), moves.hasUnknownResult());
+        switch (call) {
+            case GroupCall.Members members -> {
+                changeRemote(() -> remote.update(node, members));
+                // After a yes, the other gateway sends its SUBACK. If the session were not ready, it could start behind
+                // a
+                // message that is published after that SUBACK. A list without members is a search for the holder, which
+                // we
+                // can answer at once. (OtherGatewayTest#membersOfAnotherGatewayWaitUntilTheSessionIsReady)
+                return joining == null || members.members().isEmpty();
             }
-        } else if (call instanceof GroupCall.Keeps keeps) {
-            GroupMember member = remote.find(node, keeps.member());
-            if (member != null) {
-                expected.keeps(member, keeps.kept());
+            case GroupCall.Answers answers -> {
+                remote.answered(node, answers.answers());
+                expected.checkOrder();
             }
+            case GroupCall.Leave leave -> changeRemote(() -> remote.leave(node, leave));
+            case GroupCall.Moves moves -> {
+                GroupMember member = remote.find(node, moves.member());
+                if (member != null) {
+                    remote.remove(node, moves.member());
+                    moved(member, moves.kept(), Duration.ofMillis(moves.patienceMillis()), moves.hasUnknownResult());
+                }
+            }
+            case GroupCall.Keeps keeps -> {
+                GroupMember member = remote.find(node, keeps.member());
+                if (member != null) {
+                    expected.keeps(member, keeps.kept());
+                }
+            }
+            case GroupCall.Give _, GroupCall.Dismiss _ -> {} // only holders send them
         }
         return true;
     }

@@ -223,16 +223,18 @@ final class RemoteGroup implements GroupConnection {
         // (OtherGatewayTest#refusesTheRequestsOfAFormerHolder)
         if (!isHeldBy(caller)) {
             return false;
-        } else if (call instanceof GroupCall.Give give) {
-            find(give.member()).ifPresent(remote -> give(remote, give.entries()));
-        } else if (call instanceof GroupCall.Dismiss dismiss
-                && (dismiss.member() == GroupCall.Dismiss.HOLDER || !name.isQueue())) {
-            // A holder of 2.2.0 that gives a shared subscription up names one of the members.
-            lost();
-        } else if (call instanceof GroupCall.Dismiss dismiss) {
-            find(dismiss.member()).ifPresent(remote -> remote.member.dismiss());
-        } else {
-            return false;
+        }
+        switch (call) {
+            case GroupCall.Give give -> find(give.member()).ifPresent(remote -> give(remote, give.entries()));
+            case GroupCall.Dismiss dismiss
+            when (dismiss.member() == GroupCall.Dismiss.HOLDER || !name.isQueue()) -> {
+                // A holder of 2.2.0 that gives a shared subscription up names one of the members.
+                lost();
+            }
+            case GroupCall.Dismiss dismiss -> find(dismiss.member()).ifPresent(remote -> remote.member.dismiss());
+            case GroupCall.Members _, GroupCall.Answers _, GroupCall.Leave _, GroupCall.Moves _, GroupCall.Keeps _ -> {
+                return false;
+            }
         }
         return true;
     }

@@ -85,7 +85,7 @@ sealed interface PeerFrame {
             }
             case Ping _ -> out.writeByte(8);
             case Pong _ -> out.writeByte(9);
-            default -> throw new IllegalArgumentException(this + " cannot be sent");
+            case Invalid _ -> throw new IllegalArgumentException(this + " cannot be sent");
         }
         return out.setInt(0, out.readableBytes() - 4);
     }

@@ -64,7 +64,13 @@ final class ChangeBatch {
             }
             case SessionChange.Received message -> received.put(message.packetId(), change);
             case SessionChange.Forgotten message -> received.put(message.packetId(), change);
-            default -> addQueue(change);
+            case Subscribed _,
+                    Unsubscribed _,
+                    SessionChange.Moved _,
+                    SessionChange.SentAhead _,
+                    SessionChange.ReachedOffset _,
+                    SessionChange.SawEntry _,
+                    SessionChange.ExpiresAfter _ -> addQueue(change);
         }
     }
 

@@ -156,20 +156,18 @@ public final class QueueRequests implements GroupRules {
                     ? paused(() -> session.declare(declare.settings(), declare.binding()))
                             .thenCompose(done -> uncounted(Result.DONE))
                     : CompletableFuture.completedStage(QueueAnswer.NOT_FOUND);
-        } else if (request instanceof QueueRequest.Inspect) {
-            return uncounted(dismissed.contains(member) ? Result.IN_USE : Result.DONE);
-        } else if (request instanceof QueueRequest.Rebind rebind) {
-            return rebind(queue, rebind);
-        } else if (request instanceof QueueRequest.Flush) {
-            return flush().thenCompose(over -> uncounted(Result.DONE));
-        } else if (request instanceof QueueRequest.Purge) {
-            return paused(() -> count().thenCompose(waiting -> purge(queue, waiting)));
-        } else if (request instanceof QueueRequest.Delete delete) {
-            return delete(queue, delete);
-        } else if (request instanceof QueueRequest.Get) {
-            return afterKnownMessages().thenCompose(done -> get(member)); // consumers with room come first
         }
-        return count().thenApply(waiting -> answerOf(Result.DONE, waiting.messages()));
+        return switch (request) {
+            case QueueRequest.Inspect _ -> uncounted(dismissed.contains(member) ? Result.IN_USE : Result.DONE);
+            case QueueRequest.Rebind rebind -> rebind(queue, rebind);
+            case QueueRequest.Flush _ -> flush().thenCompose(over -> uncounted(Result.DONE));
+            case QueueRequest.Purge _ -> paused(() -> count().thenCompose(waiting -> purge(queue, waiting)));
+            case QueueRequest.Delete delete -> delete(queue, delete);
+            case QueueRequest.Get _ ->
+                afterKnownMessages().thenCompose(done -> get(member)); // consumers with room come first
+            case QueueRequest.Count _, QueueRequest.Declare _ ->
+                count().thenApply(waiting -> answerOf(Result.DONE, waiting.messages()));
+        };
     }
 
     private CompletionStage<Void> flush() {

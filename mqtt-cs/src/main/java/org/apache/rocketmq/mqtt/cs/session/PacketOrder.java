@@ -236,7 +236,8 @@ final class PacketOrder {
                 // A client may send PUBREL without waiting for PUBREC. The PUBREL would free the packet id of a message
                 // that is not stored yet. (PacketOrderTest#aPubrelBehindItsPublishIsAnsweredAfterIt)
                 !session.publishes.isStoring() || !session.publishes.awaitsPubRec(pubRel.packetId());
-            default -> !isChangingSubscriptions();
+            case Packet.Connect _, Packet.UnsupportedConnect _, Packet.PingReq _, Packet.Disconnect _, Packet.Auth _ ->
+                !isChangingSubscriptions();
         };
     }
 

@@ -16,6 +16,8 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connection;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.DeadLetter;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Granted;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.NotSubscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Refused;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Subscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
@@ -135,7 +137,7 @@ final class ClientTopics implements EventSink, RouteListener {
                 String topic = letter.topic().value();
                 yield SystemTopics.showsClients(topic) && topic.endsWith(DEAD_LETTER) ? null : DEAD_LETTER;
             }
-            default -> null;
+            case NotSubscribed _, MessagesExpired _ -> null;
         };
     }
 
@@ -186,7 +188,8 @@ final class ClientTopics implements EventSink, RouteListener {
                 json.addProperty("reason", letter.reason());
                 yield List.of(json);
             }
-            default -> List.of(ofConnection(event));
+            case Connected _, Disconnected _, Refused _ -> List.of(ofConnection(event));
+            case NotSubscribed _, MessagesExpired _ -> List.of();
         };
     }
 

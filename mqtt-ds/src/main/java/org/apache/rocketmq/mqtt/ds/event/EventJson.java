@@ -9,6 +9,8 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connection;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.DeadLetter;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.NotSubscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Refused;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Subscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
@@ -27,7 +29,9 @@ final class EventJson {
             case Subscribed _ -> "subscribed";
             case Refused _ -> "refused";
             case Unsubscribed _ -> "unsubscribed";
-            default -> "deadLetter";
+            case DeadLetter _ -> "deadLetter";
+            case NotSubscribed _, MessagesExpired _ ->
+                throw new IllegalArgumentException("not for publication: " + event);
         };
     }
 
@@ -47,23 +51,25 @@ final class EventJson {
         json.addProperty("sequence", event.sequence());
         json.addProperty("time", time(event.atMillis()));
         json.addProperty("gateway", gateway);
-        if (event.change() instanceof Connected connected) {
-            add(json, connected.connection());
-        } else if (event.change() instanceof Disconnected disconnected) {
-            add(json, disconnected);
-        } else if (event.change() instanceof Subscribed subscribed) {
-            add(json, subscribed);
-        } else if (event.change() instanceof Unsubscribed unsubscribed) {
-            JsonArray filters = new JsonArray();
-            unsubscribed.filters().forEach(filter -> filters.add(Tenant.local(filter.value())));
-            json.add("filters", filters);
-        } else if (event.change() instanceof DeadLetter letter) {
-            json.addProperty("topic", Tenant.local(letter.topic().value()));
-            json.addProperty("qos", letter.qos().level());
-            json.addProperty("reason", letter.reason());
-        } else if (event.change() instanceof Refused refused) {
-            json.addProperty("address", refused.address());
-            add(json, refused);
+        switch (event.change()) {
+            case Connected connected -> add(json, connected.connection());
+            case Disconnected disconnected -> add(json, disconnected);
+            case Subscribed subscribed -> add(json, subscribed);
+            case Unsubscribed unsubscribed -> {
+                JsonArray filters = new JsonArray();
+                unsubscribed.filters().forEach(filter -> filters.add(Tenant.local(filter.value())));
+                json.add("filters", filters);
+            }
+            case DeadLetter letter -> {
+                json.addProperty("topic", Tenant.local(letter.topic().value()));
+                json.addProperty("qos", letter.qos().level());
+                json.addProperty("reason", letter.reason());
+            }
+            case Refused refused -> {
+                json.addProperty("address", refused.address());
+                add(json, refused);
+            }
+            case NotSubscribed _, MessagesExpired _ -> {}
         }
         return json.toString();
     }

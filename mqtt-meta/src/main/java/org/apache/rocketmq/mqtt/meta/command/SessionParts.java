@@ -51,7 +51,13 @@ public final class SessionParts {
             case SessionChange.SentAhead ahead -> List.of(nameOf(ahead.queue()));
             case SessionChange.ReachedOffset reached -> List.of(nameOf(reached.queue()));
             case SessionChange.SawEntry saw -> List.of(nameOf(saw.queue()));
-            default -> List.of();
+            case SessionChange.Sent _,
+                    SessionChange.Taken _,
+                    SessionChange.Released _,
+                    SessionChange.Completed _,
+                    SessionChange.Received _,
+                    SessionChange.Forgotten _,
+                    SessionChange.ExpiresAfter _ -> List.of();
         };
     }
 

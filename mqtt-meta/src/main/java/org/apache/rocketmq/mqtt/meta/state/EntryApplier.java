@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -102,31 +103,20 @@ final class EntryApplier {
             case Command.Subscribe subscribe ->
                 sessions.write(subscribe.claim(), subscribe.changes(), subscribe.routes());
             case Command.ReleaseSession release -> sessions.release(release.claim(), release.last());
-            case Command.EndSession end -> {
-                Result refusal = nodes.refusal(end.node(), sender);
-                yield refusal == null ? sessions.end(end) : refusal;
-            }
+            case Command.EndSession end -> unless(nodes.refusal(end.node(), sender), () -> sessions.end(end));
             case Command.WillPublished published -> {
                 wills.published(published.claim().epoch());
                 yield Result.DONE;
             }
             case Command.PutRetained put -> retained.put(put.message());
-            case Command.Retain retain -> {
-                if (tenants.refusal(retain.message().topic().value()) != null) {
-                    yield Result.DONE; // as if it had been removed with the others
-                }
-                Result refusal = refusalOfForeign(retain, sender);
-                yield refusal == null ? retained.put(retain) : refusal;
-            }
+            case Command.Retain retain -> retain(retain, sender);
             case Command.SaveBookmarks save -> save(save.bookmarks());
-            case Command.SaveOfDuty save -> {
-                Result refusal = nodes.dutyRefusal(save.duty(), new DutyRow(save.node(), save.incarnation()));
-                yield refusal == null ? save(save.bookmarks()) : refusal;
-            }
-            case Command.SaveBookmarksIf save -> {
-                Result refusal = tenants.refusal(save.bookmarks());
-                yield refusal == null ? saveIf(save.expected(), save.bookmarks()) : refusal;
-            }
+            case Command.SaveOfDuty save ->
+                unless(
+                        nodes.dutyRefusal(save.duty(), new DutyRow(save.node(), save.incarnation())),
+                        () -> save(save.bookmarks()));
+            case Command.SaveBookmarksIf save ->
+                unless(tenants.refusal(save.bookmarks()), () -> saveIf(save.expected(), save.bookmarks()));
             case Command.WriteAccess write -> tenants.write(write);
             case Command.AddRoutes add -> route(add.node(), sender, add.filters(), true);
             case Command.RemoveRoutes remove -> route(remove.node(), sender, remove.filters(), false);
@@ -145,20 +135,108 @@ final class EntryApplier {
             case Command.TakeDuty take -> nodes.takeDuty(take.duty(), new DutyRow(take.node(), take.incarnation()));
             case Command.ReleaseDuty release ->
                 nodes.releaseDuty(release.duty(), new DutyRow(release.node(), release.incarnation()));
-            case Command.ExpireNodes expire -> {
-                retained.deleteOldRemovals(REMOVALS);
-                retained.deleteExpired(REMOVALS);
-                fillIndexes();
-                TimetableRows.forgetOld(transaction, REMOVALS);
-                foreign.forgetOld(REMOVALS);
-                counted.endReservations();
-                counted.countOlderClaims();
-                yield nodes.expire(expire.deadlineMillis());
-            }
+            case Command.ExpireNodes expire -> expire(expire);
             case Command.ExpireSessions expire ->
                 new Result.Expired(nodes.expireSessions(expire.disconnectedBeforeMillis(), expire.most()));
-            default -> applyToTransit(command, sender);
+            case Command.OvertakeSession overtake -> claim(overtake.claim(), Claimer.CLIENT_THAT_HAS_WAITED, sender);
+            case Command.ClaimForOperator edit -> claim(edit.claim(), Claimer.OPERATOR, sender);
+            case Command.ParkSession park -> transits.park(park, true, true);
+            case Command.ParkStep step -> transits.park(step.park(), step.isFirst(), step.isLast());
+            case Command.UnparkSession unpark ->
+                unless(nodes.refusal(unpark.node(), sender), () -> transits.unpark(unpark));
+            case Command.AbandonUnpark abandon ->
+                unless(nodes.refusal(abandon.node(), sender), () -> transits.abandon(abandon));
+            case Command.DelayWill delay -> transits.delayWill(delay);
+            case Command.ChangeAbsentSession change -> sessions.changeAbsent(change);
+            case Command.DiscardWill discard -> sessions.discardWill(discard.claim());
+            case Command.PassWill pass -> sessions.passWill(pass);
+            case Command.AddConnections add -> sessions.connections().add(add.connections());
+            case Command.RemoveConnections remove -> sessions.connections().remove(remove.epochs());
+            case Command.TakeEndedConnections _ -> sessions.connections().takeEnded();
+            case Command.AddTimed add ->
+                unless(
+                        tenants.refusal(add.entry().message().topic().value()),
+                        () -> timetable(add.timetable()).add(add.entry(), add.quota()));
+            case Command.CancelTimed cancel -> timetable(cancel.timetable()).cancel(cancel.id());
+            case Command.BeginTimed begin ->
+                unless(
+                        nodes.dutyRefusal(begin.timetable(), new DutyRow(begin.node(), begin.incarnation())),
+                        () -> timetable(begin.timetable()).begin(begin.ids()));
+            case Command.FinishTimed finish -> timetable(finish.timetable()).finish(finish.id());
+            case Command.SetClockLag lag -> {
+                transaction.setClockLag(lag.millis());
+                yield Result.DONE;
+            }
+            case Command.SummarizeRoutes summarize -> routes.summarize(summarize.group());
+            case Command.Restored restored -> {
+                if (transaction.restored(restored.backupTerm()) && bookmarks.restored()) {
+                    nodes.endAll(); // gateways may still run, with the other partitions
+                }
+                yield Result.DONE;
+            }
+            case Command.Reserve reserve -> counted.reserve(reserve);
+            case Command.EndReplay end -> counted.endReplay(end);
+            case Command.SetQuota set -> {
+                Result refusal = nodes.hasFurtherPartitions()
+                        ? new Result.Refused(NodeRows.QUOTAS_OR_PARTITIONS)
+                        : tenants.refusal(set.user());
+                yield refusal == null || set.limit() == null ? counted.set(set) : refusal;
+            }
+            case Command.ShareRates share ->
+                unless(
+                        nodes.refusal(share.node(), sender),
+                        () -> new RateRows(transaction, counted.quotas()).share(share));
+            case Command.RemoveTenant remove ->
+                unless(nodes.refusal(remove.node(), sender), () -> tenants.remove(remove));
+            case Command.LimitRetained limit -> retained.limit(limit.maxAge());
+            case Command.RefuseGrowth _ -> {
+                transaction.refusesGrowth = true;
+                yield Result.DONE;
+            }
+            case Command.ExpireRetained _ -> new Result.Expired(retained.deleteTooOld(REMOVALS));
+            case Command.Divide divide ->
+                // A sweep from before a restore has not seen all rows.
+                divide.isSettled() && !nodes.hasJoined(sender) ? NOT_JOINED : homes.divide(divide);
+            case Command.ForgetAwaited _ -> nodes.hasJoined(sender) ? homes.forgetAwaited(REMOVALS) : NOT_JOINED;
+            case Command.DiscardSession discard -> homes.discard(discard);
+            case Command.LocateSession locate -> homes.locate(locate.client());
+            case Command.CopySession copy -> homes.copy(copy);
+            case Command.DropSession drop -> homes.drop(drop);
+            case Command.SettleSession settle -> homes.settle(settle);
+            case Command.CopyRetained copy -> {
+                Result refusal = bookmarks.refusalOfCopy();
+                Result result = refusal == null ? retained.copy(copy.retained()) : refusal;
+                yield result instanceof Result.Done ? bookmarks.copied() : result;
+            }
+            case Command.DropRetained drop -> {
+                bookmarks.handedOver(drop.copy());
+                yield retained.drop(drop.topic());
+            }
+            case Command.HoldTaken hold -> foreign.hold(hold);
+            case Command.ForgetTaken forget -> foreign.forget(forget.claim());
         };
+    }
+
+    private static Result unless(@Nullable Result refusal, Supplier<Result> effect) {
+        return refusal == null ? effect.get() : refusal;
+    }
+
+    private Result retain(Command.Retain retain, String sender) {
+        if (tenants.refusal(retain.message().topic().value()) != null) {
+            return Result.DONE; // as if it had been removed with the others
+        }
+        return unless(refusalOfForeign(retain, sender), () -> retained.put(retain));
+    }
+
+    private Result expire(Command.ExpireNodes expire) {
+        retained.deleteOldRemovals(REMOVALS);
+        retained.deleteExpired(REMOVALS);
+        fillIndexes();
+        TimetableRows.forgetOld(transaction, REMOVALS);
+        foreign.forgetOld(REMOVALS);
+        counted.endReservations();
+        counted.countOlderClaims();
+        return nodes.expire(expire.deadlineMillis());
     }
 
     private Result join(Command.JoinNode join, String sender) {
@@ -193,118 +271,6 @@ final class EntryApplier {
         }
         Result fenced = foreign.admit(claim);
         return fenced != null && retained.outlastsClaim(retain) ? null : fenced;
-    }
-
-    private Result applyToTransit(Command command, String sender) {
-        return switch (command) {
-            case Command.OvertakeSession overtake -> claim(overtake.claim(), Claimer.CLIENT_THAT_HAS_WAITED, sender);
-            case Command.ClaimForOperator edit -> claim(edit.claim(), Claimer.OPERATOR, sender);
-            case Command.ParkSession park -> transits.park(park, true, true);
-            case Command.ParkStep step -> transits.park(step.park(), step.isFirst(), step.isLast());
-            case Command.UnparkSession unpark -> {
-                Result refusal = nodes.refusal(unpark.node(), sender);
-                yield refusal == null ? transits.unpark(unpark) : refusal;
-            }
-            case Command.AbandonUnpark abandon -> {
-                Result refusal = nodes.refusal(abandon.node(), sender);
-                yield refusal == null ? transits.abandon(abandon) : refusal;
-            }
-            case Command.DelayWill delay -> transits.delayWill(delay);
-            case Command.ChangeAbsentSession change -> sessions.changeAbsent(change);
-            case Command.DiscardWill discard -> sessions.discardWill(discard.claim());
-            case Command.PassWill pass -> sessions.passWill(pass);
-            default -> applyToConnections(command, sender);
-        };
-    }
-
-    private Result applyToConnections(Command command, String sender) {
-        return switch (command) {
-            case Command.AddConnections add -> sessions.connections().add(add.connections());
-            case Command.RemoveConnections remove -> sessions.connections().remove(remove.epochs());
-            case Command.TakeEndedConnections _ -> sessions.connections().takeEnded();
-            default -> applyToTimetable(command, sender);
-        };
-    }
-
-    private Result applyToTimetable(Command command, String sender) {
-        return switch (command) {
-            case Command.AddTimed add -> {
-                Result refusal = tenants.refusal(add.entry().message().topic().value());
-                yield refusal == null ? timetable(add.timetable()).add(add.entry(), add.quota()) : refusal;
-            }
-            case Command.CancelTimed cancel -> timetable(cancel.timetable()).cancel(cancel.id());
-            case Command.BeginTimed begin -> {
-                Result refusal = nodes.dutyRefusal(begin.timetable(), new DutyRow(begin.node(), begin.incarnation()));
-                yield refusal == null ? timetable(begin.timetable()).begin(begin.ids()) : refusal;
-            }
-            case Command.FinishTimed finish -> timetable(finish.timetable()).finish(finish.id());
-            case Command.SetClockLag lag -> {
-                transaction.setClockLag(lag.millis());
-                yield Result.DONE;
-            }
-            case Command.SummarizeRoutes summarize -> routes.summarize(summarize.group());
-            case Command.Restored restored -> {
-                if (transaction.restored(restored.backupTerm()) && bookmarks.restored()) {
-                    nodes.endAll(); // gateways may still run, with the other partitions
-                }
-                yield Result.DONE;
-            }
-            default -> applyToLimits(command, sender);
-        };
-    }
-
-    private Result applyToLimits(Command command, String sender) {
-        return switch (command) {
-            case Command.Reserve reserve -> counted.reserve(reserve);
-            case Command.EndReplay end -> counted.endReplay(end);
-            case Command.SetQuota set -> {
-                Result refusal = nodes.hasFurtherPartitions()
-                        ? new Result.Refused(NodeRows.QUOTAS_OR_PARTITIONS)
-                        : tenants.refusal(set.user());
-                yield refusal == null || set.limit() == null ? counted.set(set) : refusal;
-            }
-            case Command.ShareRates share -> {
-                Result refusal = nodes.refusal(share.node(), sender);
-                yield refusal == null ? new RateRows(transaction, counted.quotas()).share(share) : refusal;
-            }
-            case Command.RemoveTenant remove -> {
-                Result refusal = nodes.refusal(remove.node(), sender);
-                yield refusal == null ? tenants.remove(remove) : refusal;
-            }
-            case Command.LimitRetained limit -> retained.limit(limit.maxAge());
-            case Command.RefuseGrowth _ -> {
-                transaction.refusesGrowth = true;
-                yield Result.DONE;
-            }
-            case Command.ExpireRetained _ -> new Result.Expired(retained.deleteTooOld(REMOVALS));
-            default -> applyToPartitions(command, sender);
-        };
-    }
-
-    private Result applyToPartitions(Command command, String sender) {
-        return switch (command) {
-            case Command.Divide divide ->
-                // A sweep from before a restore has not seen all rows.
-                divide.isSettled() && !nodes.hasJoined(sender) ? NOT_JOINED : homes.divide(divide);
-            case Command.ForgetAwaited _ -> nodes.hasJoined(sender) ? homes.forgetAwaited(REMOVALS) : NOT_JOINED;
-            case Command.DiscardSession discard -> homes.discard(discard);
-            case Command.LocateSession locate -> homes.locate(locate.client());
-            case Command.CopySession copy -> homes.copy(copy);
-            case Command.DropSession drop -> homes.drop(drop);
-            case Command.SettleSession settle -> homes.settle(settle);
-            case Command.CopyRetained copy -> {
-                Result refusal = bookmarks.refusalOfCopy();
-                Result result = refusal == null ? retained.copy(copy.retained()) : refusal;
-                yield result instanceof Result.Done ? bookmarks.copied() : result;
-            }
-            case Command.DropRetained drop -> {
-                bookmarks.handedOver(drop.copy());
-                yield retained.drop(drop.topic());
-            }
-            case Command.HoldTaken hold -> foreign.hold(hold);
-            case Command.ForgetTaken forget -> foreign.forget(forget.claim());
-            default -> throw new IllegalArgumentException("command without a meaning: " + command);
-        };
     }
 
     private TimetableRows timetable(String name) {

@@ -71,7 +71,6 @@ record QueryHandler(
                 new TimetableQueries(store, new TimetableKeys(find.timetable())).find(find.id());
             case Query.ListQuotas list -> new QuotaQueries(store).list(list, head);
             case Query.QuotaRefusals _ -> new QuotaQueries(store).refusals();
-            default -> throw new IllegalArgumentException("query without a meaning: " + query);
         };
     }
 

@@ -34,7 +34,10 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.DeadLetter;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.NotSubscribed;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.Refused;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.Subscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Successor;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.jspecify.annotations.Nullable;
 
@@ -249,24 +252,30 @@ public final class HistoryResource {
         String detail = null;
         Successor other = null;
         Long count = null;
-        if (event.change() instanceof Connected connected) {
-            address = connected.connection().address();
-        } else if (event.change() instanceof Disconnected disconnected) {
-            kind = "disconnected";
-            address = disconnected.connection().address();
-            reason = disconnected.reason();
-            detail = disconnected.detail().isEmpty() ? null : disconnected.detail();
-            other = disconnected.successor();
-        } else if (event.change() instanceof NotSubscribed failed) {
-            kind = "notSubscribed";
-            detail = failed.filter().value();
-        } else if (event.change() instanceof MessagesExpired expired) {
-            kind = "messagesExpired";
-            detail = expired.filter() == null ? null : expired.filter().value();
-            count = expired.messages();
-        } else if (event.change() instanceof DeadLetter letter) {
-            kind = "deadLetter";
-            detail = letter.topic().value() + ": " + letter.reason();
+        switch (event.change()) {
+            case Connected connected -> address = connected.connection().address();
+            case Disconnected disconnected -> {
+                kind = "disconnected";
+                address = disconnected.connection().address();
+                reason = disconnected.reason();
+                detail = disconnected.detail().isEmpty() ? null : disconnected.detail();
+                other = disconnected.successor();
+            }
+            case NotSubscribed failed -> {
+                kind = "notSubscribed";
+                detail = failed.filter().value();
+            }
+            case MessagesExpired expired -> {
+                kind = "messagesExpired";
+                detail = expired.filter() == null ? null : expired.filter().value();
+                count = expired.messages();
+            }
+            case DeadLetter letter -> {
+                kind = "deadLetter";
+                detail = letter.topic().value() + ": " + letter.reason();
+            }
+            case Subscribed _, Unsubscribed _, Refused _ ->
+                throw new IllegalArgumentException("a history does not keep " + event);
         }
         return new Event(
                 Instant.ofEpochMilli(event.atMillis()),

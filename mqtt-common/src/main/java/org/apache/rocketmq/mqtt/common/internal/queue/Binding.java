@@ -173,12 +173,13 @@ public record Binding(
     public boolean matches(RoutedMessage message) {
         if (message.isUnroutedIn(source)) {
             return isAlternate();
-        } else if (condition instanceof Key key) {
-            return key.matches(message);
-        } else if (condition instanceof Topics topics) {
-            return message.topics().stream().anyMatch(topics.filter::matches);
         }
-        return condition instanceof Headers headers && headers.matches(message);
+        return switch (condition) {
+            case Key key -> key.matches(message);
+            case Topics topics -> message.topics().stream().anyMatch(topics.filter::matches);
+            case Headers headers -> headers.matches(message);
+            case Unrouted _ -> false;
+        };
     }
 
     /** The topics of the source that may take this way, apart from those of {@link DottedFilters}. */
