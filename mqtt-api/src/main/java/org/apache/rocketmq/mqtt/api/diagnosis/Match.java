@@ -108,7 +108,7 @@ record Match(
     }
 
     boolean isExcludedByNoLocal() {
-        return isOwn() && subscription.noLocal();
+        return subscription.options().excludes(message.message(), client.id());
     }
 
     boolean isOwn() {

@@ -30,7 +30,12 @@ public record Progress(
 
     static final int MAX_INFLIGHT = 1_000;
 
-    public record Subscription(String filter, int qos, boolean noLocal) {}
+    public record Subscription(String filter, int qos, boolean noLocal) {
+        /** Those that decide which messages the client gets. */
+        SubscriptionOptions options() {
+            return new SubscriptionOptions(noLocal, false, 0);
+        }
+    }
 
     /** @param at null if an earlier connection sent the message first */
     public record Sent(

@@ -11,4 +11,14 @@ package org.apache.rocketmq.mqtt.common.model;
 public record SubscriptionOptions(boolean noLocal, boolean retainAsPublished, int identifier) {
     /** The options of a subscription that was made with MQTT 3.1.1. */
     public static final SubscriptionOptions NONE = new SubscriptionOptions(false, false, 0);
+
+    /** Whether the subscription leaves out a message that its filter matches [MQTT5-3.8.3-3]. */
+    public boolean excludes(Message head, ClientId subscriber) {
+        return noLocal && subscriber.equals(head.publisher());
+    }
+
+    /** If not, a count need not read the messages. */
+    public boolean mayExclude() {
+        return noLocal;
+    }
 }

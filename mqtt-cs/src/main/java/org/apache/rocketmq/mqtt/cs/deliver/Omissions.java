@@ -110,9 +110,9 @@ final class Omissions {
         return outlet.acceptsTopic(message.topic());
     }
 
-    /** Whether No Local excludes a message from a subscription [MQTT5-3.8.3-3]. */
+    /** See {@link SubscriptionOptions#excludes}. */
     boolean isOwn(Message message, SubscriptionOptions options) {
-        return options.noLocal() && receiver.id().equals(message.publisher());
+        return options.excludes(message, receiver.id());
     }
 
     /** Messages of a light queue are not delivered. */

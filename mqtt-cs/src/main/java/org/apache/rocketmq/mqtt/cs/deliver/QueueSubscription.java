@@ -257,11 +257,9 @@ public final class QueueSubscription extends SubscriptionTerms {
         if (isRestricted() || !isOrdered) {
             all = all.and(MessageRule.SOME);
         }
-        if (options.get(0).noLocal()) {
-            all = all.and(MessageRule.notFrom(context.receiver.id()));
-        }
-        return all.and(MessageRule.afterAbsence(
-                brokers(known).stream().collect(Collectors.toMap(broker -> broker, this::unwanted))));
+        return all.and(MessageRule.of(options.get(0), context.receiver.id()))
+                .and(MessageRule.afterAbsence(
+                        brokers(known).stream().collect(Collectors.toMap(broker -> broker, this::unwanted))));
     }
 
     /** Shows a count the unread messages that are in memory. */

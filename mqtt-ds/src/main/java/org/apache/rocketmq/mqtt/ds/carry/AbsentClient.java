@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -40,7 +41,7 @@ final class AbsentClient {
     final Map<QueueName, Source> sources = new LinkedHashMap<>();
 
     /** @param filter null for the direct queue and the retry queue */
-    record Source(QueueName queue, @Nullable TopicFilter filter, boolean noLocal) {}
+    record Source(QueueName queue, @Nullable TopicFilter filter, SubscriptionOptions options) {}
 
     AbsentClient(ClientDirectory.Found found, BacklogLimits limits, long nowMillis) {
         this.found = found;
@@ -49,12 +50,11 @@ final class AbsentClient {
         this.limits = limits;
         this.nowMillis = nowMillis;
         this.range = CarriedRange.in(state, id);
-        add(new Source(LmqNames.ofDirectQueue(id), null, false));
-        add(new Source(LmqNames.ofRetryQueue(id), null, false));
+        add(new Source(LmqNames.ofDirectQueue(id), null, SubscriptionOptions.NONE));
+        add(new Source(LmqNames.ofRetryQueue(id), null, SubscriptionOptions.NONE));
         new TreeMap<>(state.subscriptions()).forEach((filter, qos) -> {
             if (qos != Qos.AT_MOST_ONCE && !filter.isShared() && !ReplayFilter.isOne(filter.value())) {
-                add(new Source(
-                        LmqNames.of(filter), filter, state.optionsOf(filter).noLocal()));
+                add(new Source(LmqNames.of(filter), filter, state.optionsOf(filter)));
             }
         });
     }
@@ -92,7 +92,7 @@ final class AbsentClient {
         Set<Long> sent = new HashSet<>(sentAheadIn(source.queue, broker));
         return stored -> stored.commitLogOffset() >= next
                 && !sent.contains(stored.commitLogOffset())
-                && !(source.noLocal && id.equals(stored.message().publisher())) // [MQTT5-3.8.3-3]
+                && !source.options.excludes(stored.message(), id)
                 && stored.message().formerPlaces().stream().noneMatch(place -> hasPassed(source.queue, place));
     }
 

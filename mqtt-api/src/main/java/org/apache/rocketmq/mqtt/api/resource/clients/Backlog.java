@@ -109,7 +109,7 @@ public record Backlog(LightQueues queues, StoredQueues stored, BacklogLimits lim
         List<UnreadQueue> unread = new ArrayList<>();
         new TreeMap<>(state.subscriptions()).forEach((filter, qos) -> {
             if (hasOwnQueue(filter)) {
-                MessageRule local = state.optionsOf(filter).noLocal() ? MessageRule.notFrom(id) : MessageRule.ALL;
+                MessageRule local = MessageRule.of(state.optionsOf(filter), id);
                 unread(state, queues.queueOf(filter), filter)
                         .forEach(each -> unread.add(each.and(local).and(unlessRead(client, qos))));
             }

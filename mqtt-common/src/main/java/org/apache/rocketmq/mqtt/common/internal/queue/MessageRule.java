@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
 
 /** Tells a count which messages of a light queue a session will get. Rules are pure functions, for any thread. */
@@ -52,9 +53,8 @@ public interface MessageRule {
         return (broker, run) -> Verdict.of(run.firstStoredAt() > millis, run.lastStoredAt() <= millis);
     }
 
-    /** No Local [MQTT5-3.8.3-3]. */
-    static MessageRule notFrom(ClientId client) {
-        return taking(head -> !client.equals(head.publisher()));
+    static MessageRule of(SubscriptionOptions options, ClientId subscriber) {
+        return options.mayExclude() ? taking(head -> !options.excludes(head, subscriber)) : ALL;
     }
 
     /** @param isTaken must not depend on the payload */
