@@ -41,9 +41,8 @@ public final class SafeEnds {
     /** Asks the brokers that have unsafe messages, unless they were just asked. Never fails. */
     CompletionStage<Void> refresh(Collection<Broker> brokers) {
         return Stages.all(brokers.stream()
-                .filter(each ->
-                        isWorthAsking(each, each.mark()) && askerOf(each).isDue())
-                .map(this::update)
+                .filter(each -> isWorthAsking(each, each.mark()))
+                .map(each -> endOf(each, askerOf(each).askIfDue()))
                 .toList());
     }
 
@@ -57,7 +56,7 @@ public final class SafeEnds {
         if (!isWorthAsking(broker, mark)) {
             return CompletableFuture.completedStage(null);
         }
-        return update(broker).thenCompose(asked -> {
+        return endOf(broker, ask(broker)).thenCompose(asked -> {
             if (!isWorthAsking(broker, mark) || pauses == MOST_SHORT_PAUSES) {
                 return CompletableFuture.completedStage(null);
             }
@@ -69,8 +68,8 @@ public final class SafeEnds {
         });
     }
 
-    private CompletionStage<Void> update(Broker broker) {
-        return ask(broker).handle((answer, fault) -> {
+    private static CompletionStage<Void> endOf(Broker broker, CompletionStage<?> question) {
+        return question.handle((answer, fault) -> {
             log(broker, fault);
             return null;
         });
@@ -80,8 +79,11 @@ public final class SafeEnds {
         return broker.mayLoseBefore(mark) && broker.answers() && !broker.mayHaveOtherLog();
     }
 
+    /** A former master that hangs must not delay the questions to the new one. */
     private Asker askerOf(Broker broker) {
-        return askers.computeIfAbsent(broker, Asker::new);
+        return askers.compute(
+                broker,
+                (each, known) -> known != null && known.address.equals(each.address()) ? known : new Asker(each));
     }
 
     private static void log(Broker broker, @Nullable Throwable fault) {
@@ -92,22 +94,27 @@ public final class SafeEnds {
 
     private final class Asker {
         private final Broker broker;
+        private final String address;
         private final SharedRequest<SafeEnd.Answer> questions;
+        private volatile CompletionStage<?> latest = CompletableFuture.completedStage(null);
         private volatile long dueNanos;
 
         Asker(Broker broker) {
             this.broker = broker;
+            this.address = broker.address();
             this.questions = new SharedRequest<>(new SafeEnd(calls, broker)::ask);
             this.dueNanos = broker.host().nanos();
         }
 
-        boolean isDue() {
-            return questions.isIdle() && broker.host().nanos() - dueNanos >= 0;
+        CompletionStage<?> askIfDue() {
+            return questions.isIdle() && broker.host().nanos() - dueNanos >= 0 ? ask() : latest;
         }
 
         CompletionStage<SafeEnd.Answer> ask() {
             dueNanos = broker.host().nanos() + USUAL_PAUSE.toNanos();
-            return questions.send();
+            CompletionStage<SafeEnd.Answer> answer = questions.send();
+            latest = answer;
+            return answer;
         }
     }
 }
