@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.ObjIntConsumer;
@@ -56,14 +57,19 @@ final class CsvRows extends AbstractBaseCsvCallbackHandler<List<CsvRows.Cell>> {
 
     /** @param faults gets the reason and the line, but no text of the row: that may be a password */
     void read(Reader text, Listener listener, ObjIntConsumer<String> faults) throws IOException {
-        try {
-            for (List<Cell> row : format.build(this, text)) {
-                try {
-                    handOn(row, listener);
-                } catch (IllegalArgumentException e) {
-                    faults.accept(String.valueOf(e.getMessage()), line());
-                }
+        Iterator<List<Cell>> rows = format.build(this, text).iterator();
+        while (hasNext(rows, faults)) {
+            try {
+                handOn(rows.next(), listener);
+            } catch (IllegalArgumentException e) {
+                faults.accept(String.valueOf(e.getMessage()), line());
             }
+        }
+    }
+
+    private boolean hasNext(Iterator<?> rows, ObjIntConsumer<String> faults) throws IOException {
+        try {
+            return rows.hasNext();
         } catch (UncheckedIOException e) {
             throw Objects.requireNonNull(e.getCause());
         } catch (CsvParseException e) {
@@ -75,6 +81,7 @@ final class CsvRows extends AbstractBaseCsvCallbackHandler<List<CsvRows.Cell>> {
                     "quotes in cell " + (cells.size() + 1) + " (expected: at both ends of at most " + MAX_CELL_LENGTH
                             + " characters); later lines are not read",
                     line());
+            return false;
         }
     }
 

@@ -2,11 +2,13 @@
 package org.apache.rocketmq.mqtt.api.imports;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +98,20 @@ final class ForeignFileTest {
     }
 
     @Test
+    void passesOnAFailureToUploadTheUsersOfATable() throws IOException {
+        Path file = Files.writeString(folder.resolve("file"), "username,password\nann,a\n");
+        UncheckedIOException failure = new UncheckedIOException(new IOException("no gateway"));
+
+        assertThatThrownBy(() -> new ForeignFile(file, HashKind.AUTO, "")
+                        .read(
+                                user -> {
+                                    throw failure;
+                                },
+                                faults::add))
+                .isSameAs(failure);
+    }
+
+    @Test
     void takesNoHashInSuchATableForAPassword() throws IOException {
         String bcrypt = "$2b$10$" + "a".repeat(53);
         Path file = Files.writeString(folder.resolve("file"), "username,password\nann," + bcrypt + "\nbob,\n");
@@ -122,14 +138,14 @@ final class ForeignFileTest {
     @Test
     void ordersTheRulesOfMosquittoAsItAsksThem() throws IOException {
         assertThat(read("""
-            topic read public/%u
-            pattern write d/%c/#
-            user ann lee
-            topic home/#
-            topic deny home/my safe
-            pattern deny d/%u/x
-            topic readwrite $SYS/#
-            """).rules())
+        topic read public/%u
+        pattern write d/%c/#
+        user ann lee
+        topic home/#
+        topic deny home/my safe
+        pattern deny d/%u/x
+        topic readwrite $SYS/#
+        """).rules())
                 .containsExactly(
                         "deny subscribe topic=$SYS/brokers/#",
                         "deny both user=\"ann lee\" topic=\"home/my safe\"",
@@ -146,12 +162,12 @@ final class ForeignFileTest {
     @Test
     void translatesTheRulesOfEmqx() throws IOException {
         assertThat(read("""
-            %% comment
-            {allow, {username, {re, "^(a|b)\\\\.x"}}, subscribe, ["d/${clientid}", {eq, "d/#"}]}.
-            {deny, {'and', [{client, <<"c">>}, {ipaddrs, ["10.1.2.3/8"]}]},
-                {publish, [{qos, 2}, {retain, true}]}, ["u/%u"]}. % comment
-            {allow, all}.
-            """).rules())
+        %% comment
+        {allow, {username, {re, "^(a|b)\\\\.x"}}, subscribe, ["d/${clientid}", {eq, "d/#"}]}.
+        {deny, {'and', [{client, <<"c">>}, {ipaddrs, ["10.1.2.3/8"]}]},
+            {publish, [{qos, 2}, {retain, true}]}, ["u/%u"]}. % comment
+        {allow, all}.
+        """).rules())
                 .containsExactly(
                         "allow subscribe user=\"a.x*\" topic=d/%c",
                         "allow subscribe user=\"a.x*\" filter=d/#",
@@ -165,10 +181,10 @@ final class ForeignFileTest {
     @ValueSource(strings = {"#", "+/#"})
     void aDenialOfAllTopicsOfEmqxCoversThoseWithDollar(String filter) throws IOException {
         assertThat(read("""
-            {deny, {user, "guest"}, pubsub, ["FILTER"]}.
-            {deny, all, subscribe, [{eq, "FILTER"}]}.
-            {allow, {user, "ann"}, pubsub, ["FILTER"]}.
-            """.replace("FILTER", filter)).rules())
+        {deny, {user, "guest"}, pubsub, ["FILTER"]}.
+        {deny, all, subscribe, [{eq, "FILTER"}]}.
+        {allow, {user, "ann"}, pubsub, ["FILTER"]}.
+        """.replace("FILTER", filter)).rules())
                 .containsExactly(
                         "deny both user=guest",
                         "deny subscribe filter=\"" + filter + "\"",
@@ -178,11 +194,11 @@ final class ForeignFileTest {
     @Test
     void noLaterRuleOfEmqxAllowsATopicWithDollarThatAWildcardHasDenied() throws IOException {
         assertThat(read("""
-            {deny, {user, "guest"}, publish, ["+/down/#"]}.
-            {allow, all, all, ["$thing/#", "$thing/a", "${clientid}/a"]}.
-            {allow, {ipaddr, "10.0.0.1"}, all, all}.
-            {allow, all}.
-            """).rules())
+        {deny, {user, "guest"}, publish, ["+/down/#"]}.
+        {allow, all, all, ["$thing/#", "$thing/a", "${clientid}/a"]}.
+        {allow, {ipaddr, "10.0.0.1"}, all, all}.
+        {allow, all}.
+        """).rules())
                 .containsExactly(
                         "deny publish user=guest topic=\"+/down/#\"",
                         "deny publish user=guest topic=\"$thing/down/#\"",
@@ -198,14 +214,14 @@ final class ForeignFileTest {
     @Test
     void namesEachLineThatItCannotTranslate() throws IOException {
         Contents contents = read("""
-            {allow, {user, {re, "(a+)+"}}, all, ["a"]}.
-            {allow, {user, "a*"}, all, ["a"]}.
+        {allow, {user, {re, "(a+)+"}}, all, ["a"]}.
+        {allow, {user, "a*"}, all, ["a"]}.
 
-            {deny, {zone, "z"}, all, ["a"]}.
-            {deny, all all}.
-            {allow, all, all, ["${zone}"]}.
-            {allow, all}.
-            """);
+        {deny, {zone, "z"}, all, ["a"]}.
+        {deny, all all}.
+        {allow, all, all, ["${zone}"]}.
+        {allow, all}.
+        """);
 
         assertThat(faults).map(fault -> fault.substring(0, 2)).containsExactly("1:", "2:", "4:", "5:", "6:");
         assertThat(contents.lacksDenial()).isTrue();
@@ -231,13 +247,13 @@ final class ForeignFileTest {
     @Test
     void readsTheExportOfEmqx4() throws IOException {
         Contents contents = read("""
-            {"version":"4.4","users":[{"username":"admin"}],"auth_mnesia":[
-            {"login":"a","type":"username","password":"STORED"},
-            {"login":"c","type":"clientid","password":"STORED"}],"acl_mnesia":[
-            {"type":"all","topic":"a","action":"pub","access":"allow","created_at":1},
-            {"type":"all","topic":"b","action":"sub","access":"deny","created_at":2},
-            {"type":"clientid","type_value":"c","topic":"%c","action":"pub","access":"allow","created_at":0}]}
-            """.replace(
+        {"version":"4.4","users":[{"username":"admin"}],"auth_mnesia":[
+        {"login":"a","type":"username","password":"STORED"},
+        {"login":"c","type":"clientid","password":"STORED"}],"acl_mnesia":[
+        {"type":"all","topic":"a","action":"pub","access":"allow","created_at":1},
+        {"type":"all","topic":"b","action":"sub","access":"deny","created_at":2},
+        {"type":"clientid","type_value":"c","topic":"%c","action":"pub","access":"allow","created_at":0}]}
+        """.replace(
                         "STORED", Base64.getEncoder().encodeToString(("salt" + HEX).getBytes(StandardCharsets.UTF_8))));
 
         assertThat(users).containsExactly("a:$md5$prefix" + SALT_AND_HASH);
@@ -325,18 +341,18 @@ final class ForeignFileTest {
     @Test
     void translatesDynamicSecurity() throws IOException {
         String text = """
-            {"clients": [
-              {"username": "a", "password": "aA==", "salt": "cw==", "iterations": 101, "roles": [{"rolename": "own"}]},
-              {"username": "b", "clientid": "c", "roles": [{"rolename": "own"}]},
-              {"username": "off", "disabled": true, "encoded_password": "x", "roles": [{"rolename": "own"}]}],
-             "groups": [{"groupname": "g", "roles": [{"rolename": "wide"}], "clients": [{"username": "a"}]}],
-             "roles": [
-              {"rolename": "own", "acls": [{"acltype": "publishClientSend", "topic": "d/%u", "allow": true}]},
-              {"rolename": "wide", "acls": [
-                {"acltype": "subscribePattern", "topic": "d/#", "allow": true},
-                {"acltype": "publishClientReceive", "topic": "+/+", "allow": true},
-                {"acltype": "publishClientReceive", "topic": "d/x", "allow": false, "priority": 1}]}]}
-            """.replace("\n", "\r\n");
+                {"clients": [
+                  {"username": "a", "password": "aA==", "salt": "cw==", "iterations": 101, "roles": [{"rolename": "own"}]},
+                  {"username": "b", "clientid": "c", "roles": [{"rolename": "own"}]},
+                  {"username": "off", "disabled": true, "encoded_password": "x", "roles": [{"rolename": "own"}]}],
+                 "groups": [{"groupname": "g", "roles": [{"rolename": "wide"}], "clients": [{"username": "a"}]}],
+                 "roles": [
+                  {"rolename": "own", "acls": [{"acltype": "publishClientSend", "topic": "d/%u", "allow": true}]},
+                  {"rolename": "wide", "acls": [
+                    {"acltype": "subscribePattern", "topic": "d/#", "allow": true},
+                    {"acltype": "publishClientReceive", "topic": "+/+", "allow": true},
+                    {"acltype": "publishClientReceive", "topic": "d/x", "allow": false, "priority": 1}]}]}
+                """.replace("\n", "\r\n");
 
         assertThat(read(text.getBytes(StandardCharsets.UTF_16), HashKind.AUTO).rules())
                 .containsExactly(
@@ -355,10 +371,10 @@ final class ForeignFileTest {
     @Test
     void namesARightOfDynamicSecurityToAGroup() throws IOException {
         String text = """
-            {"clients": [{"username": "worker", "roles": [{"rolename": "work"}]}],
-             "roles": [{"rolename": "work", "acls": [
-               {"acltype": "subscribePattern", "topic": "$share/workers/orders/#", "allow": true}]}]}
-            """;
+                {"clients": [{"username": "worker", "roles": [{"rolename": "work"}]}],
+                 "roles": [{"rolename": "work", "acls": [
+                   {"acltype": "subscribePattern", "topic": "$share/workers/orders/#", "allow": true}]}]}
+                """;
 
         assertThat(read(text).rules()).containsExactly("deny join", "deny both");
         assertThat(faults).singleElement().asString().startsWith("role work: $share/workers/orders/#");

@@ -46,28 +46,28 @@ final class NameListTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '>', quoteCharacter = '~', textBlock = """
-        SN2,Berlin                 > 2 cells
-        SN2;Paris                  > 2 cells
-        SN2\tRome                  > 2 cells
-        username,password          > mqttctl import
-        ,Berlin                    > another column
-        SN2 # cellar               > text after the name
-        SN2   cellar               > text after the name
-        SN2，北京                   > text after the name
-        "SN2                       > quotes in cell 1
-        ="0012"                    > a quotation mark
-        SN2`                       > a quotation mark
-        'SN2'                      > a quotation mark
-        SN2:secret                 > a colon
-        a4:cf:12:0b:33:01:secret   > a colon
-        8.61234E+14                > rounded
-        SN\u200B2                  > invisible
-        "#2"                       > with #
-        -----BEGIN CERTIFICATE---- > another kind of file
-        [devices]                  > another kind of file
-        SN1                        > again, as in line 2
-        serial                     > the header again
-        """)
+            SN2,Berlin                 > 2 cells
+            SN2;Paris                  > 2 cells
+            SN2\tRome                  > 2 cells
+            username,password          > mqttctl import
+            ,Berlin                    > another column
+            SN2 # cellar               > text after the name
+            SN2   cellar               > text after the name
+            SN2，北京                   > text after the name
+            "SN2                       > quotes in cell 1
+            ="0012"                    > a quotation mark
+            SN2`                       > a quotation mark
+            'SN2'                      > a quotation mark
+            SN2:secret                 > a colon
+            a4:cf:12:0b:33:01:secret   > a colon
+            8.61234E+14                > rounded
+            SN\u200B2                  > invisible
+            "#2"                       > with #
+            -----BEGIN CERTIFICATE---- > another kind of file
+            [devices]                  > another kind of file
+            SN1                        > again, as in line 2
+            serial                     > the header again
+            """)
     void refusesALineByItsNumber(String line, String reason) {
         assertThat(new NameList("serial\nSN1\n" + line).faults())
                 .singleElement()
