@@ -477,12 +477,21 @@ has_embedded() {
     esac
 }
 
-status() {
+# Whether the embedded RocketMQ was started and not stopped, and the user names no other cluster. It may have died.
+is_trial() {
+    [ -f "$(pid_file embedded)" ] && [ -z "${MQTT_NAMESRV_ADDR:-}" ] && ! grep -Eqs '^[^#!]*NAMESRV_ADDR' "$CONF/service.conf"
+}
+
+embedded_status() {
     if has_embedded; then
         say "embedded RocketMQ: running (pid $PID)"
-    elif [ "$MAIN" = gateway ] && [ -f "$(pid_file embedded)" ]; then
+    elif [ "$MAIN" = gateway ] && is_trial; then
         say "embedded RocketMQ: has died; bin/$SCRIPT start --embedded starts it again"
     fi
+}
+
+status() {
+    embedded_status
     if ! running "$MAIN"; then
         say "$(title "$MAIN"): not running"
         return 3

@@ -111,9 +111,8 @@ start_embedded() {
 
 if [ "${1:-}" = check ]; then
     [ $# -eq 1 ] || die "check: $2 (expected: no option; it checks the RocketMQ cluster that conf/ names)" 64
-    # A user who names a cluster wants to know about that one, also beside a trial. A trial remains one
-    # if its RocketMQ has died.
-    if [ -f "$(pid_file embedded)" ] && [ -z "${MQTT_NAMESRV_ADDR:-}" ] && ! grep -Eqs '^[^#!]*NAMESRV_ADDR' "$CONF/service.conf"; then
+    # A user who names a cluster wants to know about that one, also beside a trial.
+    if is_trial; then
         use_embedded
     fi
     # A large file of users needs more than the heap of other commands.

@@ -137,7 +137,7 @@ run_for_nodes() {
             ;;
         stop) stop_nodes ;;
         status | ready)
-            if [ "$1" = status ] && has_embedded; then say "embedded RocketMQ: running (pid $PID)"; fi
+            [ "$1" != status ] || embedded_status
             each_node "$(started_nodes)" ask_node "$1"
             ;;
     esac

@@ -141,13 +141,13 @@ final class ScriptTest {
         Files.createDirectories(home.resolve("lib-embedded"));
         Path java = Files.createDirectories(folder.resolve("java/bin")).resolve("java");
         Files.writeString(java, """
-            #!/bin/sh
-            case "$*" in
-                -version) echo 'openjdk version "25.0.1"' >&2 ;;
-                *role=embedded*) exec tail -f /dev/null ;;
-                *) echo 'cannot start: a mistake'; exit 2 ;;
-            esac
-            """);
+                #!/bin/sh
+                case "$*" in
+                    -version) echo 'openjdk version "25.0.1"' >&2 ;;
+                    *role=embedded*) exec tail -f /dev/null ;;
+                    *) echo 'cannot start: a mistake'; exit 2 ;;
+                esac
+                """);
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
 
         Outcome refused = installed.run(
@@ -187,12 +187,12 @@ final class ScriptTest {
     void slowStartPrintsTheCurrentStep() throws Exception {
         Path java = Files.createDirectories(folder.resolve("java/bin")).resolve("java");
         Files.writeString(java, """
-            #!/bin/sh
-            [ "$1" != -version ] || { echo 'openjdk version "25.0.1"' >&2; exit; }
-            echo starting: the first thing
-            echo starting: name servers a:1
-            while :; do sleep 0.1; done
-            """);
+                #!/bin/sh
+                [ "$1" != -version ] || { echo 'openjdk version "25.0.1"' >&2; exit; }
+                echo starting: the first thing
+                echo starting: name servers a:1
+                while :; do sleep 0.1; done
+                """);
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
 
         Outcome refused = start(
@@ -210,15 +210,15 @@ final class ScriptTest {
     void startIsRepeatedWithoutACacheWithWhichJavaCrashes() throws Exception {
         Path java = Files.createDirectories(folder.resolve("java/bin")).resolve("java");
         Files.writeString(java, """
-            #!/bin/sh
-            case "$*" in
-                -version) echo 'openjdk version "25.0.1"' >&2 ;;
-                *AOTMode=create*) for word; do case $word in -XX:AOTCache=*) echo cache >"${word#*=}" ;; esac; done ;;
-                *role=gateway-trial*) ;;
-                *-XX:AOTCache=*) exit 134 ;;
-                *) echo "cannot start: $*"; exit 2 ;;
-            esac
-            """);
+                #!/bin/sh
+                case "$*" in
+                    -version) echo 'openjdk version "25.0.1"' >&2 ;;
+                    *AOTMode=create*) for word; do case $word in -XX:AOTCache=*) echo cache >"${word#*=}" ;; esac; done ;;
+                    *role=gateway-trial*) ;;
+                    *-XX:AOTCache=*) exit 134 ;;
+                    *) echo "cannot start: $*"; exit 2 ;;
+                esac
+                """);
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
         Map<String, String> own = Map.of(
                 "JAVA_HOME", folder.resolve("java").toString(),
