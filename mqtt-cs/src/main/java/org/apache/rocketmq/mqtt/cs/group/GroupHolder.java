@@ -215,11 +215,10 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         switch (call) {
             case GroupCall.Members members -> {
                 changeRemote(() -> remote.update(node, members));
-                // After a yes, the other gateway sends its SUBACK. If the session were not ready, it could start behind
-                // a
-                // message that is published after that SUBACK. A list without members is a search for the holder, which
-                // we
-                // can answer at once. (OtherGatewayTest#membersOfAnotherGatewayWaitUntilTheSessionIsReady)
+                // After a yes, the other gateway sends its SUBACK. If the session were not ready, it could start
+                // behind a message that is published after that SUBACK. A list without members is a search for the
+                // holder, which we can answer at once.
+                // (OtherGatewayTest#membersOfAnotherGatewayWaitUntilTheSessionIsReady)
                 return joining == null || members.members().isEmpty();
             }
             case GroupCall.Answers answers -> {

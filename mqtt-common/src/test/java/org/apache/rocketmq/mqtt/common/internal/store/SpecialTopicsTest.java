@@ -32,7 +32,7 @@ final class SpecialTopicsTest {
     @ParameterizedTest
     @CsvSource({
         "$exclusive/a, a shared subscription",
-        "$share/g/$events/#, below $SYS/brokers/",
+        "$share/g/$events/#, with a rule that allows it",
         "$delayed/#, for publishers",
         "$amqp/#, are private",
         "$amqp/+/+/+/+, are private",
