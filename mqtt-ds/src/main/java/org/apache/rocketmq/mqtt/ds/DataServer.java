@@ -534,8 +534,8 @@ public final class DataServer implements AutoCloseable {
     private void answerRouteRequests() {
         RouteCopy copy = RouteCopy.of(routes);
         if (copy != null) {
-            RouteRequestHandler handler =
-                    new RouteRequestHandler(queues, copy, gateways.nodes(), dispatcher, this::announce);
+            RouteRequestHandler handler = new RouteRequestHandler(
+                    queues, copy, gateways.nodes(), dispatcher, store::copyForRequest, this::announce);
             routeRequests = new TopicFollower(
                     settings.notifyRetryTopic(), cluster, topics, bookmarks, handler.inOrder(), scheduler, meters);
             gateways.duties().join(routeRequests.duty(), routeRequests);

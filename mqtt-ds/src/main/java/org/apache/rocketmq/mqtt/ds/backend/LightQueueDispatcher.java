@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -144,6 +145,12 @@ public final class LightQueueDispatcher {
 
     ReferenceStore references() {
         return references;
+    }
+
+    /** See {@link ShardWrites#run}. */
+    CompletionStage<Void> write(
+            Message message, ShardAssignment assignment, Function<Boolean, CompletionStage<?>> write) {
+        return writes.run(message, assignment, write);
     }
 
     /** Repeats a request for a message that fails only with RETRY. Fails if the assignment ends before. */

@@ -27,6 +27,7 @@ public record RouteRequestHandler(
         RouteCopy routes,
         Nodes nodes,
         LightQueueDispatcher dispatcher,
+        LightQueueDispatcher.QueueStore copies,
         Consumer<QueueName> announce) {
 
     private static final String NAME = "route-requests";
@@ -47,11 +48,16 @@ public record RouteRequestHandler(
                     .forEach(announce);
         }
         String key = NAME + '-' + MessageCodec.uniqueKey(stored);
+        boolean mayBeAnswered = again || !message.formerPlaces().isEmpty(); // or stored again after a loss
         return dispatcher
                 .untilDone(message, assignment, () -> lacking(request))
                 .thenCompose(lacking -> lacking.isEmpty()
                         ? CompletableFuture.completedStage(null)
-                        : dispatcher.copy(message, lacking, key, again, null, assignment, () -> {}));
+                        : dispatcher.write(
+                                message,
+                                assignment,
+                                repeated -> copies.store(
+                                        message, lacking, key, mayBeAnswered || repeated, assignment::isActive)));
     }
 
     private boolean isListed(RouteRequest request) {

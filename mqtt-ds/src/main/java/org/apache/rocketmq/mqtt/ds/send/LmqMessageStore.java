@@ -418,6 +418,19 @@ public final class LmqMessageStore implements MessageStore {
         return store(copy);
     }
 
+    /** Like {@link #dispatch}, for the answer to a route request. No reader makes it again, so it gets a spare. */
+    public CompletionStage<Void> copyForRequest(
+            Message message, Collection<QueueName> missing, String key, boolean mayBeStored, BooleanSupplier permit) {
+        dispatched.increment();
+        return store(prepare(
+                settings.dispatchTopicFor(message.topic()),
+                message,
+                missing,
+                new Once(key, mayBeStored, permit),
+                null,
+                message.qos() != Qos.AT_MOST_ONCE));
+    }
+
     /** For backend messages that need no {@linkplain #dispatch copy}. */
     public ReferenceStore references() {
         return references;

@@ -3,8 +3,6 @@ package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.model.FormerPlace;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -35,15 +33,8 @@ record MessageSpare(
         return OWN_BYTES + (long) message.weight();
     }
 
-    /** The message with the place that a broker has lost. Each log generation begins behind all earlier positions. */
     Message lostAt(Broker broker) {
-        if (queues.isEmpty()) {
-            return message;
-        }
-        long next = broker.startOfGenerationAfter(place);
-        return message.withFormerPlaces(
-                Stream.concat(message.formerPlaces().stream(), Stream.of(new FormerPlace(broker.name(), place, next)))
-                        .toList());
+        return queues.isEmpty() ? message : Spare.lostAt(broker, place, message);
     }
 
     @Override
@@ -53,9 +44,7 @@ record MessageSpare(
 
     @Override
     public long firstPlace() {
-        return message.formerPlaces().isEmpty()
-                ? place
-                : message.formerPlaces().getFirst().position();
+        return Spare.firstPlace(message, place);
     }
 
     /** Whether the broker has kept the message, and lost only its entry. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -9,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.RouteRequest;
 
 /** The way of publications to the brokers, in which those of each publisher keep their order. Any thread. */
 record Pipeline(
@@ -61,10 +63,7 @@ record Pipeline(
         Publication.Send send = senders.prepare(sender, encoded, spare.queues(), null);
         send.outgoing()
                 .identify(Outgoing.Identity.of(spare.key(), StartPoint.EARLIEST.with(broker.name(), spare.position())));
-        if (insists) {
-            send.outgoing().insistOn(broker);
-        }
-        send.outgoing().allowWithoutSlave(); // it is acknowledged already
+        direct(send, broker, insists);
         Publication again = Publication.alone(message, send, spare.own());
         if (spare.own().isEmpty()) {
             storeInOrder(again);
@@ -72,5 +71,22 @@ record Pipeline(
             storeAtOnce(again); // a reference would not show its properties to readers
         }
         return again.done();
+    }
+
+    /** The same for a route request. */
+    CompletionStage<Void> restore(RequestSpare spare, Broker broker, boolean insists) {
+        RouteRequest request = spare.lostAt(broker);
+        MessageCodec.Encoded encoded = senders.encode(request.message());
+        encoded.keepKey(spare.key());
+        Publication.Send send = senders.prepare(spare.sender(), encoded, List.of(), null);
+        direct(send, broker, insists);
+        return senders.storeRequest(request, send);
+    }
+
+    private static void direct(Publication.Send send, Broker broker, boolean insists) {
+        if (insists) {
+            send.outgoing().insistOn(broker);
+        }
+        send.outgoing().allowWithoutSlave(); // it is acknowledged already
     }
 }

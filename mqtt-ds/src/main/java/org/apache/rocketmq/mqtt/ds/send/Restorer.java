@@ -178,6 +178,7 @@ final class Restorer implements BrokerListener {
         private CompletionStage<Boolean> store(Spare spare, boolean insists) {
             CompletionStage<Void> stored = Stages.invoke(() -> switch (spare) {
                 case MessageSpare message -> pipeline.restore(message, broker, insists);
+                case RequestSpare request -> pipeline.restore(request, broker, insists);
                 case Spare.OfEvents events -> events.storeAgain().get();
             });
             return stored.handle((done, fault) -> {

@@ -136,12 +136,9 @@ final class RouteRequestWriter {
                 senders.encode(message),
                 List.of(),
                 once);
-        request.writeTo(send.outgoing().properties);
         requests.increment();
         long weight = send.outgoing().weight();
         pendingBytes.addAndGet(weight); // never refused: its message has just left the room
-        return senders.submit(send.sender(), send.outgoing())
-                .whenComplete((stored, fault) -> pendingBytes.addAndGet(-weight))
-                .thenApply(stored -> null);
+        return senders.storeRequest(request, send).whenComplete((stored, fault) -> pendingBytes.addAndGet(-weight));
     }
 }

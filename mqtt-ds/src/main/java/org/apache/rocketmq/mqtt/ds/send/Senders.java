@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -24,6 +25,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.format.RouteRequest;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
@@ -221,6 +223,18 @@ record Senders(
                 new Send(original.sender(), original.outgoing(), List.of()),
                 stored,
                 stored.presumedPosition());
+    }
+
+    /** Stores a route request, and keeps it until it is safe. */
+    CompletionStage<Void> storeRequest(RouteRequest request, Send send) {
+        Map<String, String> properties = send.outgoing().properties;
+        request.writeTo(properties);
+        return submit(send.sender(), send.outgoing()).thenAccept(stored -> {
+            if (request.message().qos() != Qos.AT_MOST_ONCE && stored.broker().mayLoseConfirmed()) {
+                String key = Objects.requireNonNull(properties.get(MessageProperties.UNIQUE_KEY));
+                spares.keep(stored.broker(), new RequestSpare(request, send.sender(), key, stored.presumedPosition()));
+            }
+        });
     }
 
     DroppedEntries dropped() {

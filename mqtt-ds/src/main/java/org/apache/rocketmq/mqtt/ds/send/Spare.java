@@ -3,9 +3,13 @@ package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.FormerPlace;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 
 /** What a gateway keeps of something that it has stored, to store it again if the broker loses it. Immutable. */
-public sealed interface Spare permits MessageSpare, Spare.OfEvents {
+public sealed interface Spare permits MessageSpare, RequestSpare, Spare.OfEvents {
 
     /** The log position that must become safe. */
     long place();
@@ -18,6 +22,19 @@ public sealed interface Spare permits MessageSpare, Spare.OfEvents {
 
     /** For the log. */
     String topic();
+
+    /** The message with a place that a broker has lost. Each log generation begins behind all earlier positions. */
+    static Message lostAt(Broker broker, long place, Message message) {
+        FormerPlace lost = new FormerPlace(broker.name(), place, broker.startOfGenerationAfter(place));
+        return message.withFormerPlaces(
+                Stream.concat(message.formerPlaces().stream(), Stream.of(lost)).toList());
+    }
+
+    static long firstPlace(Message message, long place) {
+        return message.formerPlaces().isEmpty()
+                ? place
+                : message.formerPlaces().getFirst().position();
+    }
 
     /**
      * The spare of events or receipts that were stored with one request. They have no light queues and no order.

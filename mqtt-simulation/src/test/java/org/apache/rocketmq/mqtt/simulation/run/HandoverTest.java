@@ -15,11 +15,16 @@ import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
 import org.apache.rocketmq.mqtt.simulation.faults.MemberFault;
 import org.apache.rocketmq.mqtt.simulation.faults.NetworkFault;
 import org.apache.rocketmq.mqtt.simulation.faults.ServerFault;
+import org.apache.rocketmq.mqtt.simulation.faults.StorageFault;
 import org.apache.rocketmq.mqtt.simulation.faults.Target;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -273,6 +278,32 @@ final class HandoverTest {
 
         assertThat(outcome.findings()).isEmpty();
         assertThat(count(outcome, "mqtt_store_route_requests")).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void theyAlsoReachNewSubscriptionsIfAFailoverLosesThem(int qos) {
+        Profile reader = Profile.of("reader", Profile.Protocol.MQTT5, 1, Profile.LASTING);
+        Profile writer = Profile.of("writer", Profile.Protocol.MQTT5, 0, 0);
+        List<Target> others = List.of(Target.MEMBERS, Target.gateway(1), Target.gateway(2));
+        Duration lasts = Duration.ofSeconds(5);
+        List<Step> steps = List.of(
+                new ClientStep(Plans.BEGIN, new Action.Publish(writer, Content.of("a/x", 1))),
+                new NetworkFault(
+                        FAULT_AT, Target.gateway(0), others, NetworkFault.How.PARTITION, Duration.ofSeconds(16)),
+                new ClientStep(LEASE_ENDS.minusSeconds(2), new Action.Subscribe(reader, "a/+", 2, List.of())),
+                new StorageFault(LEASE_ENDS.minusSeconds(1), Target.master(0), BrokerFault.REPLICATION_LAG, lasts),
+                new ClientStep(LEASE_ENDS.plusMillis(100), new Action.Publish(writer, Content.of("a/x", qos))),
+                new StorageFault(LEASE_ENDS.plusMillis(1_500), Target.master(0), BrokerFault.FAILOVER, lasts));
+        BrokerSetup broker = new BrokerSetup(Flavour.V4_9, Replication.ASYNC_SLAVE, false, true, false);
+
+        Outcome outcome = Run.of(new Plan<>(1, new Variant(List.of(broker), new TreeMap<>()), steps));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts().keySet()).noneMatch(key -> key.matches("(lost|repeated|qos2-twice) excused.*"));
+        assertThat(count(outcome, "mqtt_spare_restored"))
+                .as("the message, its route request and its copy")
+                .isEqualTo(3);
     }
 
     @Test
