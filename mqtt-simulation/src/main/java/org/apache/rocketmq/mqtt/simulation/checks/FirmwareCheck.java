@@ -212,6 +212,7 @@ record FirmwareCheck(History history, Excuses excuses, Verdict verdict) {
                     && own.attempts.size() == 1
                     && earlierAnswered < own.sent
                     && own.acknowledged != NEVER
+                    && awaitsPubAck(connection, own)
                     && !own.deliveries.isEmpty()
                     && excuses.causes().faults().isHealthy(own.sent, own.acknowledged)) {
                 Optional<Delivery> early = session.deliveries.stream()
@@ -225,6 +226,16 @@ record FirmwareCheck(History history, Excuses excuses, Verdict verdict) {
             }
             earlierAnswered = Math.max(earlierAnswered, own.acknowledged);
         }
+    }
+
+    /** A client that publishes on does not block, and the gateway does not slow it (order.md). */
+    private boolean awaitsPubAck(Connection connection, Message own) {
+        return history.messages.stream()
+                .noneMatch(later -> later.number > own.number
+                        && later.qos == 1
+                        && later.origin == Message.Origin.CLIENT
+                        && later.sent < own.acknowledged
+                        && later.attempts.stream().anyMatch(attempt -> attempt.connection() == connection));
     }
 
     /** Any message may be an answer if it was published after a subscriber had the question. */
