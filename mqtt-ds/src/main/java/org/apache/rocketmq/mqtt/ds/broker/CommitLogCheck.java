@@ -284,7 +284,7 @@ final class CommitLogCheck {
                     start);
         } else {
             LOG.warn(
-                    "broker={} has lost part of its commit log: log generation {} starts at {} (expected: at {} or later)",
+                    "broker={} may have lost part of its commit log: log generation {} starts at {} (expected: at {} or later)",
                     broker,
                     next.generation(),
                     start,

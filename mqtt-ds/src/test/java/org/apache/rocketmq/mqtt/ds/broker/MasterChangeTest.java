@@ -296,9 +296,35 @@ final class MasterChangeTest {
         assertNewFrom(7_000, checked(gateway));
     }
 
+    /** The first messages of the new master are in topics that the gateway may not read. Lost ones were in their place. */
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void startsBehindTheLastOldMessageIfTheFirstNewOnesCannotBeSeen(boolean isPromoted, boolean hasLaterOne)
+            throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        newMaster("brokerIP1=127.0.0.1\nlistenPort=2", isPromoted ? RUNNING : JUST_STARTED, END - 7_500);
+        byte[] lastOld = message(BOOT - 1, 6_900, 1);
+        List<byte[]> messages = List.of(message(BOOT - 2, 6_000, 1), lastOld, message(BOOT + 1, 11_000, 2));
+        queue(hasLaterOne ? messages : messages.subList(0, 2), hasLaterOne ? BOOT + 1 : BOOT - 1);
+
+        assertNewFrom(6_900 + lastOld.length, checked(gateway));
+    }
+
+    @Test
+    void takesNoRestartForALossIfItsLastMessagesCannotBeSeen() throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        newMaster("", JUST_STARTED, END - MARK);
+        queue(BOOT - 1, 6_900, BOOT + 1, 11_000);
+
+        assertNewFrom(MARK, checked(gateway));
+        assertThat(broker(gateway).beganGenerationWithLoss()).isFalse();
+    }
+
     /** The third master has either copied the log of the second, or has kept that of the first. */
     @ParameterizedTest
-    @CsvSource({"2, 7000", "1, 8000"})
+    @CsvSource({"2, 7000", "1, 7100"})
     void findsTheMessagesOfAMasterThatFailedBeforeTheMetadataHadIt(int portAt7000, long newFrom) throws Exception {
         firstMaster("");
         Cluster gateway = gateway();
@@ -315,9 +341,9 @@ final class MasterChangeTest {
         });
 
         queue(
-                List.of(message(BOOT + 1, 6_900, 1), message(BOOT + 2, 7_000, portAt7000), message(2 * BOOT, 8_000, 1)),
+                List.of(message(BOOT + 1, 6_900, 1), message(BOOT + 2, 7_000, portAt7000), message(2 * BOOT, 7_100, 1)),
                 2 * BOOT);
-        server.reports(runtimeInfo(END, 2 * BOOT, JUST_STARTED, END - 8_000), "brokerIP1=127.0.0.1\nlistenPort=1");
+        server.reports(runtimeInfo(END, 2 * BOOT, JUST_STARTED, END - 7_100), "brokerIP1=127.0.0.1\nlistenPort=1");
         broker(gateway).wasAway();
         isMetadataAway = false;
 

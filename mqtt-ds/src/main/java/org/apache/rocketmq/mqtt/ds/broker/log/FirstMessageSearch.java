@@ -2,9 +2,12 @@
 package org.apache.rocketmq.mqtt.ds.broker.log;
 
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -27,12 +30,13 @@ import org.apache.rocketmq.remoting.protocol.admin.TopicOffset;
 import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
 import org.apache.rocketmq.remoting.protocol.header.SearchOffsetRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.SearchOffsetResponseHeader;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the first message in a commit log that one of the masters after the known one has stored itself. Brokers search by time only
- * within a queue, so this asks for each topic, and for each queue with such messages. One request runs at a time and owns the state.
+ * Finds the {@link Gap} in which the messages of the masters after the known one begin. Brokers search by time only within a
+ * queue, so this asks for each topic, and for each queue with such messages. One request runs at a time and owns the state.
  */
 final class FirstMessageSearch {
 
@@ -42,8 +46,22 @@ final class FirstMessageSearch {
     private final long sinceMillis;
     private final List<Author> authors;
     private final Deque<Supplier<CompletionStage<Void>>> steps = new ArrayDeque<>();
-    private final CompletableFuture<Long> result = new CompletableFuture<>();
+    private final CompletableFuture<Gap> result = new CompletableFuture<>();
+
+    /** Those without new messages, the one with the latest message first. */
+    private final Queue<OldQueue> oldQueues =
+            new PriorityQueue<>(Comparator.comparingLong(OldQueue::lastMillis).reversed());
+
     private long first;
+    private @Nullable MessageExt lastOld;
+
+    /**
+     * The part of the log between the last old message that gateways read and the first new one. It has only messages
+     * that the search does not see, such as those of other applications, so the logs may differ anywhere in it.
+     */
+    record Gap(long from, long to) {}
+
+    private record OldQueue(String topic, int id, long lastOffset, long lastMillis) {}
 
     /**
      * @param authors include the present master. The bisection needs that all messages behind a new one are new, too
@@ -57,11 +75,9 @@ final class FirstMessageSearch {
     }
 
     /**
-     * The commit-log offset of the message.
-     *
-     * @param estimate the result while the name server may lack the broker's topics; if empty, that fails with RETRY
+     * @param estimate the offset of the first new message while the name server may lack the broker's topics; if empty, that fails with RETRY
      */
-    CompletionStage<Long> run(NameServerCalls nameServer, OptionalLong estimate) {
+    CompletionStage<Gap> run(NameServerCalls nameServer, OptionalLong estimate) {
         return nameServer
                 .members()
                 .thenCompose(members -> {
@@ -94,8 +110,11 @@ final class FirstMessageSearch {
     }
 
     private void nextStep() {
-        while (!steps.isEmpty()) {
-            CompletableFuture<Void> step = steps.pop().get().toCompletableFuture();
+        while (!steps.isEmpty() || mayHaveLaterOld(oldQueues.peek())) {
+            CompletableFuture<Void> step = (steps.isEmpty()
+                            ? readLast(oldQueues.remove())
+                            : steps.pop().get())
+                    .toCompletableFuture();
             if (!step.isDone() || step.isCompletedExceptionally()) {
                 CompletionStage<Void> _ = step.thenRun(this::nextStep).exceptionally(fault -> {
                     result.completeExceptionally(fault);
@@ -104,7 +123,16 @@ final class FirstMessageSearch {
                 return;
             }
         }
-        result.complete(first);
+        long oldEnd = lastOld == null ? first : lastOld.getCommitLogOffset() + lastOld.getStoreSize();
+        result.complete(new Gap(Math.min(oldEnd, first), first));
+    }
+
+    private boolean mayHaveLaterOld(@Nullable OldQueue queue) {
+        return queue != null && (lastOld == null || queue.lastMillis >= lastOld.getStoreTimestamp());
+    }
+
+    private CompletionStage<Void> readLast(OldQueue queue) {
+        return bisect(queue.topic, queue.id, queue.lastOffset, queue.lastOffset + 1, 0);
     }
 
     private CompletionStage<Void> searchTopic(String topic) {
@@ -114,6 +142,12 @@ final class FirstMessageSearch {
                     .forEach((queue, offsets) -> {
                         if (offsets.getLastUpdateTimestamp() >= sinceMillis) {
                             steps.push(() -> searchQueue(topic, queue.getQueueId(), offsets));
+                        } else if (offsets.getMaxOffset() > offsets.getMinOffset()) {
+                            oldQueues.add(new OldQueue(
+                                    topic,
+                                    queue.getQueueId(),
+                                    offsets.getMaxOffset() - 1,
+                                    offsets.getLastUpdateTimestamp()));
                         }
                     });
             return CompletableFuture.completedStage(null);
@@ -128,7 +162,7 @@ final class FirstMessageSearch {
         return ask(topic, RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, header, response -> {
             long near = AsyncRemotingClient.header(response, SearchOffsetResponseHeader.class)
                     .getOffset();
-            long from = Math.max(near, offsets.getMinOffset());
+            long from = Math.max(near - 1, offsets.getMinOffset()); // the last old message must be read too
             return bisect(topic, queueId, from, offsets.getMaxOffset(), 0);
         });
     }
@@ -139,19 +173,26 @@ final class FirstMessageSearch {
             return CompletableFuture.completedStage(null);
         }
         long offset = switch (reads) {
-            case 0, 1 -> from; // after a restart; some versions return the offset before the time
-            case 2 -> to - 1; // most queues of a promoted slave have none
+            case 0, 1, 2 -> from; // after a restart; some versions return the offset before the time
+            case 3 -> to - 1; // most queues of a promoted slave have none
             default -> from + (to - from) / 2;
         };
         CommandCustomHeader header = RequestHeaders.pull(topic, queueId, offset, 1, 0);
         return ask(topic, RequestCode.PULL_MESSAGE, header, response -> {
             List<MessageExt> messages = EncodedMessages.in(response.getBody());
             if (messages.isEmpty() || !isNew(messages.get(0))) {
+                messages.forEach(this::noteOld);
                 return bisect(topic, queueId, offset + 1, to, reads + 1);
             }
             first = Math.min(first, messages.get(0).getCommitLogOffset());
             return bisect(topic, queueId, from, offset, reads + 1);
         });
+    }
+
+    private void noteOld(MessageExt message) {
+        if (lastOld == null || message.getCommitLogOffset() > lastOld.getCommitLogOffset()) {
+            lastOld = message;
+        }
     }
 
     private boolean isNew(MessageExt message) {

@@ -104,8 +104,7 @@ public record MasterChange(
         OptionalLong estimate = isCounted ? ifCut(counted) : OptionalLong.empty();
         List<Author> authors = isElected(term, settings) ? new ArrayList<>() : mastersBetween(term, runtimeInfo);
         // Any number of masters may have followed a backup, and one of them may have had a shorter log, as on a new
-        // disk. The
-        // sessions of the backup have read no later message, so the generation begins at the first of them.
+        // disk. The sessions of the backup have read no later message, so the generation begins at the first of them.
         // (RestoreTest#aSessionGetsTheMessagesOfAnEarlierMasterWithAShorterLog)
         if (isFromBackup) {
             long afterMark = term.bootMillis() + uptimeAtMark(runtimeInfo) + CLOCK_MARGIN_MILLIS;
@@ -122,12 +121,30 @@ public record MasterChange(
         // A restart without a slave that has lost no known message must not depend on the name server.
         boolean mayEstimate = trustsCount && known.positionOf(counted) >= known.mark();
         return search.run(nameServer, mayEstimate ? OptionalLong.of(counted) : OptionalLong.empty())
-                .thenApply(first -> {
-                    if (first > indexedTo) {
+                .thenApply(gap -> {
+                    if (gap.to() > indexedTo) {
                         throw new GatewayException(Category.RETRY, broker + " has not indexed its first message yet");
                     }
-                    return estimate.isPresent() ? OptionalLong.of(first) : ifCut(first);
+                    long start = usesDLedger ? gap.to() : startIn(gap, isCounted ? counted : -1, settings);
+                    return estimate.isPresent() || ifCut(gap.to()).isPresent()
+                            ? OptionalLong.of(start)
+                            : OptionalLong.empty();
                 });
+    }
+
+    /**
+     * Readers can take any offset in the gap. But a lost message may have been in it, and is stored again only if it lies
+     * behind the start. See {@code MasterChangeTest#startsBehindTheLastOldMessageIfTheFirstNewOnesCannotBeSeen}.
+     *
+     * @param counted where the master's messages begin by its own count, which lacks those that it is storing; -1 for none
+     */
+    private long startIn(FirstMessageSearch.Gap gap, long counted, Map<String, String> settings) {
+        // A planned restart must not look like a loss. And while RocksDB is rebuilt, the last old messages cannot be
+        // seen.
+        boolean isBetter = counted >= 0
+                && (known.positionOf(counted) >= known.mark()
+                        || "defaultRocksDB".equalsIgnoreCase(settings.get("storeType")));
+        return isBetter && counted <= gap.to() ? Math.max(gap.from(), counted) : gap.from();
     }
 
     /**
