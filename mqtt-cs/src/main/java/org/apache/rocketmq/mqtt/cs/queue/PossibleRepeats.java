@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.queue;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -31,8 +32,13 @@ final class PossibleRepeats {
         this.logEnds = logEnds;
     }
 
-    StartPoint ends() {
-        return ends;
+    /**
+     * Whether all of them have been read. A queue shows no messages of a broker that has not answered.
+     *
+     * @param hasPassed whether the queue shows no unread message before a point
+     */
+    boolean areOver(Predicate<StartPoint> hasPassed) {
+        return !ends.marks().containsValue(StartPoint.UNKNOWN) && hasPassed.test(ends);
     }
 
     boolean includes(Delivery.Queued source) {

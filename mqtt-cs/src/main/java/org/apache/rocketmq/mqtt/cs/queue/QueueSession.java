@@ -529,7 +529,7 @@ final class QueueSession extends GroupSession {
         closeLength();
         dying().close();
 
-        if (content != null && (repeats == null || hasPassed(repeats.ends()))) {
+        if (content != null && (repeats == null || repeats.areOver(this::hasPassed))) {
             writer().add(unsubscribed(QueueDefinition.IN_USE));
         }
     }

@@ -31,6 +31,17 @@ final class PossibleRepeatsTest {
         assertThat(includes("b", 100)).isFalse();
     }
 
+    @Test
+    void areNotOverWhileABrokerHasNotToldItsEnd() {
+        assertThat(includes("silent", 500)).isTrue();
+        assertThat(repeats.areOver(ends -> true)).isFalse();
+
+        later.complete(new StartPoint(Map.of("b", 900L, "silent", 600L)));
+
+        assertThat(repeats.areOver(ends -> ends.at("silent") == 600)).isTrue();
+        assertThat(repeats.areOver(ends -> false)).isFalse();
+    }
+
     @ParameterizedTest
     @CsvSource({"silent", "unknown"})
     void includesAllMessagesOfABrokerUntilItTellsItsEnd(String broker) {
