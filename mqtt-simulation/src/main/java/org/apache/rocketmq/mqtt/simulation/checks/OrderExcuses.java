@@ -100,6 +100,7 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
     private boolean areBacklog(Message first, Delivery later) {
         Message second = later.message;
         long since = later.connection.opened;
+        long readSince = later.dup ? second.sent : since; // an earlier connection has chosen the order
         return Stream.of(first, second)
                         .allMatch(each -> !each.writes.isEmpty()
                                 && each.attempts.size() <= 1
@@ -107,7 +108,7 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
                                 && Collections.max(each.writes) < since - SECOND)
                 && Collections.max(first.writes) + SECOND / 500 < Collections.max(second.writes)
                 && second.stored.size() == 1
-                && !faults.hitRocketMq(ANY, since, later.at)
+                && !faults.hitRocketMq(ANY, readSince, later.at)
                 && causes.clocks(first.sent, later.at).isEmpty();
     }
 
