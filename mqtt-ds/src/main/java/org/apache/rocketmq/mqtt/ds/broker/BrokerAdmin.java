@@ -91,6 +91,11 @@ public final class BrokerAdmin {
             }
 
             @Override
+            public long safeEnd() {
+                return broker.safeEnd.get();
+            }
+
+            @Override
             public @Nullable String addressOfKnownMaster() {
                 return broker.checkedAddress();
             }

@@ -42,7 +42,9 @@ import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.admin.TopicOffset;
 import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
+import org.apache.rocketmq.remoting.protocol.body.ConsumeQueueData;
 import org.apache.rocketmq.remoting.protocol.body.EpochEntryCache;
+import org.apache.rocketmq.remoting.protocol.body.QueryConsumeQueueResponseBody;
 import org.apache.rocketmq.remoting.protocol.body.TopicList;
 import org.apache.rocketmq.remoting.protocol.header.SearchOffsetResponseHeader;
 import org.junit.jupiter.api.AfterEach;
@@ -312,11 +314,39 @@ final class MasterChangeTest {
     }
 
     @Test
-    void takesNoRestartForALossIfItsLastMessagesCannotBeSeen() throws Exception {
+    void startsNoEarlierThanTheMessagesThatWereSafe() throws Exception {
         firstMaster("");
         Cluster gateway = gateway();
-        newMaster("", JUST_STARTED, END - MARK);
-        queue(BOOT - 1, 6_900, BOOT + 1, 11_000);
+        broker(gateway).safeEnd.set(8_000);
+        newMaster("brokerIP1=127.0.0.1\nlistenPort=2", RUNNING, END);
+        queue(List.of(message(BOOT + 1, 1_000, 1), message(BOOT + 2, 11_000, 2)), BOOT + 2);
+
+        assertNewFrom(8_000, checked(gateway));
+    }
+
+    @Test
+    void takesNoOffsetInTheFileOfACompactionTopicForOneInTheLog() throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        newMaster("enableCompaction=true", JUST_STARTED, END - MARK);
+        queue(List.of(message(BOOT + 1, 100, 1)), BOOT + 1);
+        ConsumeQueueData entry = new ConsumeQueueData();
+        entry.setPhysicOffset(MARK);
+        QueryConsumeQueueResponseBody index = new QueryConsumeQueueResponseBody();
+        index.setQueueData(List.of(entry));
+        server.answers(RequestCode.QUERY_CONSUME_QUEUE, request -> ScriptedServer.withBody(index));
+
+        assertNewFrom(MARK, checked(gateway));
+    }
+
+    /** The count can lack a message that is just being stored. */
+    @ParameterizedTest
+    @CsvSource({"0, 11000", "200, 9000"})
+    void takesNoRestartForALossIfItsLastMessagesCannotBeSeen(long uncounted, long firstSeen) throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        newMaster("", JUST_STARTED, END - MARK - uncounted);
+        queue(BOOT - 1, 6_900, BOOT + 1, firstSeen);
 
         assertNewFrom(MARK, checked(gateway));
         assertThat(broker(gateway).beganGenerationWithLoss()).isFalse();

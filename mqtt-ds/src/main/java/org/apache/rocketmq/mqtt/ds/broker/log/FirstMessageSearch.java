@@ -28,6 +28,8 @@ import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.admin.TopicOffset;
 import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
+import org.apache.rocketmq.remoting.protocol.body.ConsumeQueueData;
+import org.apache.rocketmq.remoting.protocol.body.QueryConsumeQueueResponseBody;
 import org.apache.rocketmq.remoting.protocol.header.SearchOffsetRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.SearchOffsetResponseHeader;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,7 @@ final class FirstMessageSearch {
     private final MasterCalls broker;
     private final long sinceMillis;
     private final List<Author> authors;
+    private final boolean mayBeCompacted;
     private final Deque<Supplier<CompletionStage<Void>>> steps = new ArrayDeque<>();
     private final CompletableFuture<Gap> result = new CompletableFuture<>();
 
@@ -58,6 +61,8 @@ final class FirstMessageSearch {
     /**
      * The part of the log between the last old message that gateways read and the first new one. It has only messages
      * that the search does not see, such as those of other applications, so the logs may differ anywhere in it.
+     *
+     * @param from -1 if the search has seen no old message
      */
     record Gap(long from, long to) {}
 
@@ -66,8 +71,10 @@ final class FirstMessageSearch {
     /**
      * @param authors include the present master. The bisection needs that all messages behind a new one are new, too
      * @param end of the log; the result if there is no such message
+     * @param mayBeCompacted whether the broker can have compaction topics
      */
-    FirstMessageSearch(MasterCalls broker, List<Author> authors, long end) {
+    FirstMessageSearch(MasterCalls broker, List<Author> authors, long end, boolean mayBeCompacted) {
+        this.mayBeCompacted = mayBeCompacted;
         this.broker = broker;
         this.authors = authors;
         this.sinceMillis = authors.stream().mapToLong(Author::sinceMillis).min().orElseThrow();
@@ -123,7 +130,7 @@ final class FirstMessageSearch {
                 return;
             }
         }
-        long oldEnd = lastOld == null ? first : lastOld.getCommitLogOffset() + lastOld.getStoreSize();
+        long oldEnd = lastOld == null ? -1 : lastOld.getCommitLogOffset() + lastOld.getStoreSize();
         result.complete(new Gap(Math.min(oldEnd, first), first));
     }
 
@@ -180,12 +187,36 @@ final class FirstMessageSearch {
         CommandCustomHeader header = RequestHeaders.pull(topic, queueId, offset, 1, 0);
         return ask(topic, RequestCode.PULL_MESSAGE, header, response -> {
             List<MessageExt> messages = EncodedMessages.in(response.getBody());
-            if (messages.isEmpty() || !isNew(messages.get(0))) {
-                messages.forEach(this::noteOld);
+            if (messages.isEmpty()) {
                 return bisect(topic, queueId, offset + 1, to, reads + 1);
             }
-            first = Math.min(first, messages.get(0).getCommitLogOffset());
-            return bisect(topic, queueId, from, offset, reads + 1);
+            MessageExt message = messages.getFirst();
+            return correctOffset(topic, queueId, message).thenCompose(corrected -> {
+                if (!isNew(message)) {
+                    noteOld(message);
+                    return bisect(topic, queueId, offset + 1, to, reads + 1);
+                }
+                first = Math.min(first, message.getCommitLogOffset());
+                return bisect(topic, queueId, from, offset, reads + 1);
+            });
+        });
+    }
+
+    /** A pull from a compaction topic shows an offset in another file. That would renumber nearly the whole log. */
+    private CompletionStage<Void> correctOffset(String topic, int queueId, MessageExt message) {
+        if (!mayBeCompacted) {
+            return CompletableFuture.completedStage(null);
+        }
+        CommandCustomHeader header = RequestHeaders.entries(topic, queueId, message.getQueueOffset(), 1);
+        return ask(topic, RequestCode.QUERY_CONSUME_QUEUE, header, response -> {
+            List<ConsumeQueueData> entries = response.getBody() == null
+                    ? null
+                    : RemotingSerializable.decode(response.getBody(), QueryConsumeQueueResponseBody.class)
+                            .getQueueData();
+            if (entries != null && !entries.isEmpty()) { // unless the commit log has deleted it
+                message.setCommitLogOffset(entries.getFirst().getPhysicOffset());
+            }
+            return CompletableFuture.completedStage(null);
         });
     }
 

@@ -21,6 +21,9 @@ public interface MasterCalls {
 
     boolean hadSlave();
 
+    /** The log position before which the disk and the slaves had all messages; 0 if that is not known. */
+    long safeEnd();
+
     /** The master has reported an earlier epoch than its predecessor had. */
     void foundOutdated();
 

@@ -117,7 +117,7 @@ public record MasterChange(
         }
         authors.add(author(settings, runtimeInfo));
         long indexedTo = usesDLedger ? end : end - RuntimeInfo.notIndexedBytes(runtimeInfo);
-        FirstMessageSearch search = new FirstMessageSearch(broker, authors, end);
+        FirstMessageSearch search = new FirstMessageSearch(broker, authors, end, isOn(settings, "enableCompaction"));
         // A restart without a slave that has lost no known message must not depend on the name server.
         boolean mayEstimate = trustsCount && known.positionOf(counted) >= known.mark();
         return search.run(nameServer, mayEstimate ? OptionalLong.of(counted) : OptionalLong.empty())
@@ -139,12 +139,15 @@ public record MasterChange(
      * @param counted where the master's messages begin by its own count, which lacks those that it is storing; -1 for none
      */
     private long startIn(FirstMessageSearch.Gap gap, long counted, Map<String, String> settings) {
-        // A planned restart must not look like a loss. And while RocksDB is rebuilt, the last old messages cannot be
-        // seen.
-        boolean isBetter = counted >= 0
-                && (known.positionOf(counted) >= known.mark()
-                        || "defaultRocksDB".equalsIgnoreCase(settings.get("storeType")));
-        return isBetter && counted <= gap.to() ? Math.max(gap.from(), counted) : gap.from();
+        long latest = counted < 0 ? gap.to() : Math.min(counted, gap.to());
+        long earliest = gap.from() < 0 ? latest : gap.from();
+        // A planned restart must not look like a loss. And while RocksDB is rebuilt, old messages cannot be seen yet.
+        boolean trustsCount = counted >= 0
+                && (known.positionOf(latest) >= known.mark()
+                        || (counted <= gap.to() && "defaultRocksDB".equalsIgnoreCase(settings.get("storeType"))));
+        // No safe message needs to be stored again. Subscribers would get the unseen ones among them twice.
+        long safe = known.offsetOf(broker.safeEnd());
+        return Math.clamp(Math.max(safe, trustsCount ? counted : 0), earliest, gap.to());
     }
 
     /**
