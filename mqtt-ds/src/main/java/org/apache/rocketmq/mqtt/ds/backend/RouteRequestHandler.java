@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
@@ -48,7 +49,8 @@ public record RouteRequestHandler(
                     .forEach(announce);
         }
         String key = NAME + '-' + MessageCodec.uniqueKey(stored);
-        boolean mayBeAnswered = again || !message.formerPlaces().isEmpty(); // or stored again after a loss
+        // After a loss, its gateway stores a request again, and at QoS 2 the repeat of its client can do so too.
+        boolean mayBeAnswered = again || !message.formerPlaces().isEmpty() || message.qos() == Qos.EXACTLY_ONCE;
         return dispatcher
                 .untilDone(message, assignment, () -> lacking(request))
                 .thenCompose(lacking -> lacking.isEmpty()

@@ -418,7 +418,7 @@ public final class LmqMessageStore implements MessageStore {
         return store(copy);
     }
 
-    /** Like {@link #dispatch}, for the answer to a route request. No reader makes it again, so it gets a spare. */
+    /** Like {@link #dispatch}, for the answer to a route request. Its message is acknowledged, so it gets a spare. */
     public CompletionStage<Void> copyForRequest(
             Message message, Collection<QueueName> missing, String key, boolean mayBeStored, BooleanSupplier permit) {
         dispatched.increment();

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.port.PublisherSteps;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -136,6 +137,9 @@ final class RouteRequestWriter {
                 senders.encode(message),
                 List.of(),
                 once);
+        if (message.qos() != Qos.AT_MOST_ONCE) {
+            send.outgoing().followRestored();
+        }
         requests.increment();
         long weight = send.outgoing().weight();
         pendingBytes.addAndGet(weight); // never refused: its message has just left the room
