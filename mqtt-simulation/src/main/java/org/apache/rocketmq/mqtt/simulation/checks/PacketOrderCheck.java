@@ -162,7 +162,10 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
                         && message.acknowledged < connection.opened
                         && LossCheck.isOwed(message, subscription)) {
                     long arrived = LossCheck.arrival(message, subscription);
-                    if (arrived > connection.opened && arrived < connection.ended) {
+                    // A message that was not kept for the session can come as a retained one.
+                    boolean hasWaited = message.deliveries.stream()
+                            .anyMatch(each -> each.at == arrived && !each.retained && subscription.explains(each));
+                    if (hasWaited && arrived > connection.opened && arrived < connection.ended) {
                         verdict.check(
                                 "retained-overtakes",
                                 arrived < retained.get().at,

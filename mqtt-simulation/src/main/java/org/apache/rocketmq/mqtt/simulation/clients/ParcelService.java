@@ -124,7 +124,8 @@ final class ParcelService extends AmqpClient {
                 batch.add(send(link, environment.history().newParcel(action.way(), link.connection)));
             }
             if (isTransacted && !action.commits()) {
-                link.call(new AMQP.Tx.Rollback.Builder().build(), false, () -> {});
+                // It waits until the exchanges of the messages before it are found.
+                link.call(new AMQP.Tx.Rollback.Builder().build(), true, () -> {});
                 return;
             }
             batch.forEach(parcel -> parcel.sent = environment.now());
