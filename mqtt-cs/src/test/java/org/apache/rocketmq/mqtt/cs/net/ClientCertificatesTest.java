@@ -202,7 +202,7 @@ final class ClientCertificatesTest extends TlsTestBase {
         SSLContext context = authority.trusting(authority.client("device", until));
         try {
             isAccepted(server, context, protocol);
-        } catch (IOException refusal) {
+        } catch (IOException | AssertionError refusal) { // after the handshake, the listener refuses it by closing
             if (Instant.now().isBefore(until)) {
                 throw refusal;
             }

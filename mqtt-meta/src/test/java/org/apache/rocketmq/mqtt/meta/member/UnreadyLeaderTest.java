@@ -64,9 +64,8 @@ final class UnreadyLeaderTest {
         });
         await().atMost(PATIENCE).until(() -> leads(behind, quick));
 
-        UnreadyLeader unready = new UnreadyLeader(behind);
         await().atMost(PATIENCE).until(() -> {
-            unready.run();
+            new UnreadyLeader(behind).run(); // each passes on once, and a further election can bring the member back
             return quick.getInfo().isLeaderReady();
         });
 
