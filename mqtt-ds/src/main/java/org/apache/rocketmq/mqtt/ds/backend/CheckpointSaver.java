@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
+import org.apache.rocketmq.mqtt.ds.broker.SafeEnds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +20,7 @@ final class CheckpointSaver {
     private final ShardAssignment assignment;
     private final String duty;
     private final Bookmarks bookmarks;
-    private final Function<Boolean, CompletionStage<Void>> askBrokers; // with true, gives their disks and slaves time
+    private final SafeEnds safeEnds;
     private final Executor owner;
     private final LogThrottle warnings; // shared, since an outage of the metadata concerns all shards
     private boolean saving;
@@ -30,14 +30,14 @@ final class CheckpointSaver {
             ShardAssignment assignment,
             String duty,
             Bookmarks bookmarks,
-            Function<Boolean, CompletionStage<Void>> askBrokers,
+            SafeEnds safeEnds,
             Executor owner,
             LogThrottle warnings) {
         this.checkpoints = checkpoints;
         this.assignment = assignment;
         this.duty = duty;
         this.bookmarks = bookmarks;
-        this.askBrokers = askBrokers;
+        this.safeEnds = safeEnds;
         this.owner = owner;
         this.warnings = warnings;
     }
@@ -51,9 +51,11 @@ final class CheckpointSaver {
 
     /** Completes on the owner's thread when the changes are stored, or the attempt has failed. */
     CompletionStage<Void> saveNow() {
-        return checkpoints.hasUnsafeCopies()
-                ? askBrokers.apply(assignment.isOver()).thenComposeAsync(asked -> write(), owner)
-                : write();
+        if (!checkpoints.hasUnsafeCopies()) {
+            return write();
+        }
+        CompletionStage<Void> asked = assignment.isOver() ? safeEnds.awaitSafe() : safeEnds.refresh();
+        return asked.thenComposeAsync(done -> write(), owner);
     }
 
     private CompletionStage<Void> write() {

@@ -70,7 +70,7 @@ final class ShardReader implements ShardAssignment {
                 this,
                 duty,
                 context.bookmarks(),
-                context.cluster()::refreshSafeEnds,
+                context.cluster().safeEnds(),
                 context.owner(),
                 context.pullTerms().warnings());
         ShardContext shard = new ShardContext(

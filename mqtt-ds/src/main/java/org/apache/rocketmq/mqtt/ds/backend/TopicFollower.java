@@ -115,7 +115,7 @@ public final class TopicFollower implements Duty {
         private final BooleanSupplier sure;
         private final ShardCheckpoints checkpoints = new ShardCheckpoints();
         private final CheckpointSaver saver = new CheckpointSaver(
-                checkpoints, this, duty(), bookmarks, cluster::refreshSafeEnds, owner, pullTerms.warnings());
+                checkpoints, this, duty(), bookmarks, cluster.safeEnds(), owner, pullTerms.warnings());
         private final TopicReaders readers;
         private List<RepeatingTask> tasks = List.of();
         private volatile boolean over;

@@ -123,7 +123,7 @@ public final class Cluster implements AutoCloseable {
         nameServer = new NameServerCalls(names);
         unavailable = new UnavailableBrokers(scheduler, this::probe, meters);
         calls = new BrokerCalls(new BrokerConnections(sends, pulls, this::ask, unavailable, meters), hooks);
-        this.safeEnds = new SafeEnds(calls);
+        this.safeEnds = new SafeEnds(calls, this::allBrokers);
         unavailable.tryWith(calls.sends()::trial);
         unavailable.onReturn(calls.sharedPulls::failOutdated);
         store = new CommitLogStateStore(bookmarks);
@@ -385,11 +385,6 @@ public final class Cluster implements AutoCloseable {
 
     public SafeEnds safeEnds() {
         return safeEnds;
-    }
-
-    /** See {@link SafeEnds}. */
-    public CompletionStage<Void> refreshSafeEnds(boolean waits) {
-        return waits ? safeEnds.awaitSafe(allBrokers()) : safeEnds.refresh(allBrokers());
     }
 
     public BrokerCalls calls() {

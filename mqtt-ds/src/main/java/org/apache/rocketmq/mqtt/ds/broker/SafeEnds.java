@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.SharedRequest;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.jspecify.annotations.Nullable;
@@ -19,18 +20,24 @@ import org.slf4j.LoggerFactory;
  */
 public final class SafeEnds {
     private static final Logger LOG = LoggerFactory.getLogger(SafeEnds.class);
-    /** A question costs RocketMQ 5 about 10 ms. */
-    private static final Duration USUAL_PAUSE = Duration.ofSeconds(2);
+    /** A question costs RocketMQ 5 between 10 and 100 ms, and each gateway asks. So a quiet broker is rarely asked. */
+    public static final Duration USUAL_PAUSE = Duration.ofSeconds(10);
+    /** With so much of the log unsafe, the successor of a reader would have long to search. */
+    private static final long MANY_BYTES = 4 << 20;
+
+    private static final Duration PAUSE_WITH_MANY_BYTES = Duration.ofSeconds(2);
     /** A master copies its log every 100 ms. */
     private static final Duration SHORT_PAUSE = Duration.ofMillis(120);
     /** Enough for a flush, which comes every 500 ms. */
     private static final int MOST_SHORT_PAUSES = 6;
 
     private final BrokerCalls calls;
+    private final Supplier<Collection<Broker>> brokers;
     private final Map<Broker, Asker> askers = new ConcurrentHashMap<>();
 
-    SafeEnds(BrokerCalls calls) {
+    SafeEnds(BrokerCalls calls, Supplier<Collection<Broker>> brokers) {
         this.calls = calls;
+        this.brokers = brokers;
     }
 
     /** The answer to a question that begins after this call. Fails if the master does not answer, or may have another log. */
@@ -39,17 +46,18 @@ public final class SafeEnds {
     }
 
     /** Asks the brokers that have unsafe messages, unless they were just asked. Never fails. */
-    CompletionStage<Void> refresh(Collection<Broker> brokers) {
-        return Stages.all(brokers.stream()
+    public CompletionStage<Void> refresh() {
+        return Stages.all(brokers.get().stream()
                 .filter(each -> isWorthAsking(each, each.mark()))
                 .map(each -> endOf(each, askerOf(each).askIfDue()))
                 .toList());
     }
 
     /** Gives disks and slaves that keep up the time to get all present messages. Never fails. */
-    CompletionStage<Void> awaitSafe(Collection<Broker> brokers) {
-        return Stages.all(
-                brokers.stream().map(each -> awaitSafe(each, each.mark(), 0)).toList());
+    public CompletionStage<Void> awaitSafe() {
+        return Stages.all(brokers.get().stream()
+                .map(each -> awaitSafe(each, each.mark(), 0))
+                .toList());
     }
 
     private CompletionStage<Void> awaitSafe(Broker broker, long mark, int pauses) {
@@ -97,21 +105,22 @@ public final class SafeEnds {
         private final String address;
         private final SharedRequest<SafeEnd.Answer> questions;
         private volatile CompletionStage<?> latest = CompletableFuture.completedStage(null);
-        private volatile long dueNanos;
+        private volatile long askedNanos;
 
         Asker(Broker broker) {
             this.broker = broker;
             this.address = broker.address();
             this.questions = new SharedRequest<>(new SafeEnd(calls, broker)::ask);
-            this.dueNanos = broker.host().nanos();
+            this.askedNanos = broker.host().nanos() - USUAL_PAUSE.toNanos();
         }
 
         CompletionStage<?> askIfDue() {
-            return questions.isIdle() && broker.host().nanos() - dueNanos >= 0 ? ask() : latest;
+            Duration pause = broker.mayLoseBefore(broker.mark() - MANY_BYTES) ? PAUSE_WITH_MANY_BYTES : USUAL_PAUSE;
+            return questions.isIdle() && broker.host().nanos() - askedNanos >= pause.toNanos() ? ask() : latest;
         }
 
         CompletionStage<SafeEnd.Answer> ask() {
-            dueNanos = broker.host().nanos() + USUAL_PAUSE.toNanos();
+            askedNanos = broker.host().nanos();
             CompletionStage<SafeEnd.Answer> answer = questions.send();
             latest = answer;
             return answer;

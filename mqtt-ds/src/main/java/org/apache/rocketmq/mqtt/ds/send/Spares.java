@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.SafeEnd;
+import org.apache.rocketmq.mqtt.ds.broker.SafeEnds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,8 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class Spares {
     private static final Logger LOG = LoggerFactory.getLogger(Spares.class);
     private static final long TURN_MILLIS = 100;
-    /** A question costs RocketMQ 5 about 10 ms, and only frees memory. So it is rare while there is enough. */
-    private static final Duration USUAL_PAUSE = Duration.ofSeconds(10);
     /** Brokers flush every 500 ms. */
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(200);
     /** The share of the limit from which on a broker is asked often. */
@@ -168,7 +167,7 @@ public final class Spares {
             boolean isUrgent = isStopping || spares.bytes() > mostBytes / ASK_SOON_DIVISOR;
             if (!isAsking
                     && broker.answers()
-                    && now - askedNanos >= (isUrgent ? SHORTEST_PAUSE : USUAL_PAUSE).toNanos()) {
+                    && now - askedNanos >= (isUrgent ? SHORTEST_PAUSE : SafeEnds.USUAL_PAUSE).toNanos()) {
                 askedNanos = now;
                 ask(broker);
             }

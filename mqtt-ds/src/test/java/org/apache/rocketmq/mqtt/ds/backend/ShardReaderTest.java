@@ -227,7 +227,7 @@ final class ShardReaderTest {
                 assignment,
                 "feed/0",
                 bookmarks,
-                cluster::refreshSafeEnds,
+                cluster.safeEnds(),
                 Runnable::run,
                 new LogThrottle(System::nanoTime));
 
@@ -261,7 +261,7 @@ final class ShardReaderTest {
                                 new FakeAssignment(),
                                 "away/" + shard,
                                 bookmarks,
-                                cluster::refreshSafeEnds,
+                                cluster.safeEnds(),
                                 Runnable::run,
                                 warnings)
                         .save();
