@@ -28,13 +28,19 @@ final class BucketFeeds {
             .<String, Map<String, Long>>build()
             .asMap();
 
-    /** @param needed the feeds of the gateways with subscribers of the message */
-    Set<String> of(Iterable<String> buckets, Set<String> needed, long nowNanos) {
+    /**
+     * A gateway that has lost its lease misses other messages, so those of a bucket would overtake them there.
+     *
+     * @param needed the feeds of the gateways with subscribers of the message
+     * @param living the feeds of all gateways with a lease
+     */
+    Set<String> of(Iterable<String> buckets, Set<String> needed, Set<String> living, long nowNanos) {
         Set<String> all = new LinkedHashSet<>(needed);
         for (String bucket : buckets) {
             Map<String, Long> recent = byBucket.computeIfAbsent(bucket, first -> new LinkedHashMap<>(MOST));
             synchronized (recent) {
                 recent.values().removeIf(nanos -> nowNanos - nanos > KEPT_NANOS);
+                recent.keySet().retainAll(living);
                 for (String feed : needed) {
                     if (recent.size() < MOST || recent.containsKey(feed)) {
                         recent.put(feed, nowNanos);

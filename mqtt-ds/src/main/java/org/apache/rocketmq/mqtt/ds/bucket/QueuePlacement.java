@@ -196,7 +196,7 @@ public final class QueuePlacement {
     }
 
     /** The feeds that a {@linkplain #place placed} message names: those that it needs, and the {@link BucketFeeds}. */
-    public Set<String> feedsOf(Broker broker, Map<String, String> properties, Set<String> needed) {
+    public Set<String> feedsOf(Broker broker, Map<String, String> properties, Set<String> needed, Set<String> living) {
         String named = properties.get(MessageProperties.DISPATCH_LIST);
         if (named == null || !properties.containsKey(MessageProperties.IN_BUCKETS) || broker.hasReachedQuota()) {
             return needed;
@@ -204,7 +204,7 @@ public final class QueuePlacement {
         List<String> used = Stream.of(named.split(",", -1))
                 .filter(name -> name.startsWith(LmqNames.BUCKET))
                 .toList();
-        return bucketFeeds.of(used, needed, nanoClock.getAsLong());
+        return bucketFeeds.of(used, needed, living, nanoClock.getAsLong());
     }
 
     private void countBeforeBuckets(int added) {

@@ -20,6 +20,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.internal.port.Offer;
 import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
@@ -90,6 +91,8 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     /** The other gateways with a lease, and the names of their feeds. */
     private volatile Map<String, String> livingPeers = Map.of();
 
+    private volatile Set<String> livingFeeds; // also the own one
+
     private volatile LongConsumer onEndedRun = run -> {};
 
     /** @param takesMessages whether subscribers get the messages that other gateways send, before they are read */
@@ -106,6 +109,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
             Meters meters) {
         this.nodes = nodes;
         this.ownFeed = feedOf(nodes.self());
+        this.livingFeeds = Set.of(ownFeed);
         this.peers = peers;
         this.isCluster = !(peers instanceof NoPeers);
         this.interested = interested;
@@ -149,6 +153,8 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
                 .map(Node::name)
                 .filter(name -> !name.equals(nodes.self()))
                 .collect(Collectors.toMap(name -> name, ArrivalExchange::feedOf, (one, same) -> one));
+        livingFeeds = Stream.concat(Stream.of(ownFeed), livingPeers.values().stream())
+                .collect(Collectors.toUnmodifiableSet());
         revision.incrementAndGet();
         outboxes.entrySet().removeIf(entry -> {
             boolean isDead = !livingPeers.containsKey(entry.getKey());
@@ -202,7 +208,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
                 }
             }
         }
-        return new Recipients(feeds, readers, before);
+        return new Recipients(feeds, readers, before, livingFeeds);
     }
 
     /** The other gateways with subscribers of a queue. Dead gateways are left out: the routes can still name them. */

@@ -96,9 +96,10 @@ public interface ArrivalListener {
      * @param feeds that the message has to name
      * @param peers the other gateways, by queue
      * @param revision of the routes from which {@code peers} were taken
+     * @param livingFeeds those of all gateways with a lease, with or without subscribers
      */
-    record Recipients(Set<String> feeds, Map<QueueName, List<String>> peers, long revision) {
-        public static final Recipients UNKNOWN = new Recipients(Set.of(), Map.of(), -1);
+    record Recipients(Set<String> feeds, Map<QueueName, List<String>> peers, long revision, Set<String> livingFeeds) {
+        public static final Recipients UNKNOWN = new Recipients(Set.of(), Map.of(), -1, Set.of());
     }
 
     enum Source {

@@ -451,7 +451,8 @@ record SendAttempts(SenderKey key, SendContext context) {
                     ? context.recipients().apply(each.queues(), home.broker())
                     : Recipients.UNKNOWN;
             sent.add(new Sent(accepted, recipients, home.broker().logState()));
-            Set<String> feeds = context.placement().feedsOf(home.broker(), accepted, recipients.feeds());
+            Set<String> feeds =
+                    context.placement().feedsOf(home.broker(), accepted, recipients.feeds(), recipients.livingFeeds());
             contents.add(new Content(DispatchLists.withFeeds(accepted, feeds), Payload.of(each.body)));
         }
         boolean asBatch = messages.get(0).canBeInBatch() && takesBatches(home);
