@@ -55,7 +55,7 @@ final class Omissions {
         if (Expiry.hasPassed(expiresAtMillis, host) && !takesExpired()) { // [MQTT5-3.3.2-5]
             return Omission.EXPIRED;
         }
-        if (isOwn(message, options.get(0))) {
+        if (options.get(0).excludes(message, receiver.id())) {
             return Omission.OWN;
         }
         if (!acceptsTopic(message)) {
@@ -108,11 +108,6 @@ final class Omissions {
     /** See {@link Outlet#acceptsTopic}. */
     boolean acceptsTopic(Message message) {
         return outlet.acceptsTopic(message.topic());
-    }
-
-    /** See {@link SubscriptionOptions#excludes}. */
-    boolean isOwn(Message message, SubscriptionOptions options) {
-        return options.excludes(message, receiver.id());
     }
 
     /** Messages of a light queue are not delivered. */

@@ -187,7 +187,7 @@ final class SessionMerges implements QueueSubscription.Session, BrokerMerge.Sess
             others = others.stream()
                     .filter(other -> position >= other.from.at(broker)
                             && !other.withholds(message)
-                            && !context.omissions.isOwn(message, other.options.get(0)))
+                            && !other.options.get(0).excludes(message, context.receiver.id()))
                     .toList();
         }
         // The identifiers of all subscriptions can make the one copy larger than the client accepts. Then each

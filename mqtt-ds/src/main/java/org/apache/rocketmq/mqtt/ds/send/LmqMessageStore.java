@@ -404,14 +404,7 @@ public final class LmqMessageStore implements MessageStore {
             boolean mayBeStored,
             @Nullable StartPoint since,
             BooleanSupplier permit) {
-        dispatched.increment();
-        Publication copy = prepare(
-                settings.dispatchTopicFor(message.topic()),
-                message,
-                missing,
-                new Once(key, mayBeStored, permit),
-                null,
-                false);
+        Publication copy = copyOf(message, missing, new Once(key, mayBeStored, permit), false);
         if (since != null) {
             copy.original().outgoing().identify(Outgoing.Identity.of(MessageCodec.uniqueKeyOf(key), since));
         }
@@ -421,14 +414,13 @@ public final class LmqMessageStore implements MessageStore {
     /** Like {@link #dispatch}, for the answer to a route request. Its message is acknowledged, so it gets a spare. */
     public CompletionStage<Void> copyForRequest(
             Message message, Collection<QueueName> missing, String key, boolean mayBeStored, BooleanSupplier permit) {
+        boolean getsSpare = message.qos() != Qos.AT_MOST_ONCE;
+        return store(copyOf(message, missing, new Once(key, mayBeStored, permit), getsSpare));
+    }
+
+    private Publication copyOf(Message message, Collection<QueueName> missing, Once once, boolean getsSpare) {
         dispatched.increment();
-        return store(prepare(
-                settings.dispatchTopicFor(message.topic()),
-                message,
-                missing,
-                new Once(key, mayBeStored, permit),
-                null,
-                message.qos() != Qos.AT_MOST_ONCE));
+        return prepare(settings.dispatchTopicFor(message.topic()), message, missing, once, null, getsSpare);
     }
 
     /** For backend messages that need no {@linkplain #dispatch copy}. */
