@@ -482,10 +482,15 @@ is_trial() {
     [ -f "$(pid_file embedded)" ] && [ -z "${MQTT_NAMESRV_ADDR:-}" ] && ! grep -Eqs '^[^#!]*NAMESRV_ADDR' "$CONF/service.conf"
 }
 
+# Whether this script has started an embedded RocketMQ, and that has ended without a stop.
+has_dead_embedded() {
+    [ "$MAIN" = gateway ] && is_trial && ! running embedded
+}
+
 embedded_status() {
     if has_embedded; then
         say "embedded RocketMQ: running (pid $PID)"
-    elif [ "$MAIN" = gateway ] && is_trial; then
+    elif has_dead_embedded; then
         say "embedded RocketMQ: has died; bin/$SCRIPT start --embedded starts it again"
     fi
 }
@@ -562,7 +567,7 @@ run_command() {
     case $COMMAND in
         start | stop | status | ready | archive) "$COMMAND" ;;
         restart)
-            if has_embedded; then EMBEDDED=yes; fi
+            if has_embedded || has_dead_embedded; then EMBEDDED=yes; fi
             if running "$MAIN"; then require_configuration; fi
             stop
             start
