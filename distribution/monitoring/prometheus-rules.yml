@@ -195,7 +195,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Masters report an old epoch, so gateways neither read them nor store there
+          summary: Masters have an outdated state, so gateways neither read them nor store there
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Restart these masters.'
           help: docs/operation/operation.md#alerts
 

@@ -81,7 +81,7 @@ public final class Broker {
     volatile @Nullable GatewayException denial;
     volatile @Nullable Long unansweredSendNanos; // when the latest send failed that the master may still store
     volatile boolean rebuildsQueues; // as the last QueueRebuildCheck found
-    volatile @Nullable String outdatedMaster; // the address of a server that has shown an earlier epoch as the master
+    volatile @Nullable OutdatedMaster outdatedMaster;
 
     final AtomicLong safeEnd = new AtomicLong();
 
@@ -334,10 +334,12 @@ public final class Broker {
                 && !logState().isExhausted();
     }
 
-    /** Whether the listed master is in an earlier epoch than its predecessor, so that its log cannot be read. */
+    record OutdatedMaster(String address, String how) {}
+
+    /** Whether the listed master has an old epoch or old queue offsets, so that it can be neither read nor written. */
     boolean hasOutdatedMaster() {
-        String outdated = outdatedMaster;
-        return outdated != null && outdated.equals(address());
+        OutdatedMaster outdated = outdatedMaster;
+        return outdated != null && outdated.address().equals(address());
     }
 
     /** Why the broker refuses to tell where its log ends, without which nothing is sent there; null if it tells. */

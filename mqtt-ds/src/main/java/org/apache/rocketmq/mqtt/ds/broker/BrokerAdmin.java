@@ -66,8 +66,8 @@ public final class BrokerAdmin {
         String asked = broker.address();
         return new MasterCalls() {
             @Override
-            public void foundOutdated() {
-                broker.outdatedMaster = asked;
+            public void foundOutdated(String how) {
+                broker.outdatedMaster = new Broker.OutdatedMaster(asked, how);
             }
 
             @Override
@@ -224,9 +224,10 @@ public final class BrokerAdmin {
      * The end offsets of a master's log, and of its copies.
      *
      * @param slaves by address, those that are connected and in sync
-     * @param lacksSlave whether a controller could elect a further slave, which is not connected
+     * @param lacksSlave whether the master knows that a controller could elect a further slave, which is not connected
+     * @param connected how many slaves follow the master, in sync or not
      */
-    record Copies(long master, Map<String, Long> slaves, boolean lacksSlave) {}
+    record Copies(long master, Map<String, Long> slaves, boolean lacksSlave, int connected) {}
 
     CompletionStage<Copies> copies(Broker broker) {
         // The capabilities stay unknown while an overloaded broker does not tell its settings.
@@ -247,7 +248,7 @@ public final class BrokerAdmin {
         return Stages.all(asked).thenCompose(done -> runtimeInfo(broker)).thenApply(figures -> {
             long ofMaster = RuntimeInfo.logEnd(figures);
             ofSlaves.values().removeIf(end -> end < 0 || end > ofMaster);
-            return new Copies(ofMaster, ofSlaves, false);
+            return new Copies(ofMaster, ofSlaves, false, ofSlaves.size());
         });
     }
 
@@ -257,7 +258,11 @@ public final class BrokerAdmin {
                 .filter(HAConnectionRuntimeInfo::isInSync)
                 .collect(Collectors.toMap(
                         each -> String.valueOf(each.getAddr()), HAConnectionRuntimeInfo::getSlaveAckOffset, Math::min));
-        return new Copies(status.getMasterCommitLogMaxOffset(), slaves, slaves.size() < status.getInSyncSlaveNums());
+        return new Copies(
+                status.getMasterCommitLogMaxOffset(),
+                slaves,
+                slaves.size() < status.getInSyncSlaveNums(),
+                status.getHaConnectionInfo().size());
     }
 
     /** The offset up to which the master and all slaves in sync have the log; 0 while one of them is not connected. */

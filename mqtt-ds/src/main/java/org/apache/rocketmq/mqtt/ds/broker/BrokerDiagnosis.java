@@ -22,12 +22,13 @@ final class BrokerDiagnosis {
         if (failure == null && denial != null) {
             failure = Failure.denied(String.valueOf(denial.getMessage()));
         }
+        Broker.OutdatedMaster outdated = broker.outdatedMaster;
         if (!broker.hasMaster()) {
             problems.add(problem(broker, broker.isListed() ? Cause.NO_MASTER : Cause.AWAY, ""));
         } else if (broker.rebuildsQueues) {
             problems.add(problem(broker, Cause.SLOW, "it rebuilds its queues after a start"));
-        } else if (broker.hasOutdatedMaster()) {
-            problems.add(problem(broker, Cause.OUTDATED_MASTER, "expected: epoch " + broker.epoch() + " or later"));
+        } else if (outdated != null && broker.hasOutdatedMaster()) {
+            problems.add(problem(broker, Cause.OUTDATED_MASTER, outdated.how()));
         } else if (failure != null) {
             problems.add(problem(broker, failure.cause(), failure.detail()));
         } else if (broker.symptoms.unreplicated().isLong(nowNanos)) {

@@ -31,6 +31,9 @@ public final class SafeEnd {
     /** The slaves that were behind at the last answer. */
     private Map<String, Seen> lags = Map.of();
 
+    /** Since when the name server lists a slave that is not connected to the master; null while it lists none. */
+    private @Nullable Long slaveMissingSinceNanos;
+
     private @Nullable Seen earlierEnd;
     private long presumedFlushed;
 
@@ -93,10 +96,10 @@ public final class SafeEnd {
 
     /** A controller removes the slaves that it would not elect. Otherwise one that has stopped would stop all devices. */
     private long slowestOf(Copies all) {
-        if (broker.hasController() && all.lacksSlave()) {
+        long now = broker.host().nanos();
+        if (broker.hasController() && (mayBeReplaced(all, now) || all.lacksSlave())) {
             return 0;
         }
-        long now = broker.host().nanos();
         Map<String, Seen> behind = new HashMap<>();
         all.slaves().forEach((slave, offset) -> {
             Seen before = lags.get(slave);
@@ -111,5 +114,21 @@ public final class SafeEnd {
                                 && all.master() - lag.offset < LARGEST_GAP))
                 .mapToLong(Seen::offset)
                 .reduce(all.master(), Math::min);
+    }
+
+    /**
+     * A master that is cut off from its controller does not learn of an election. Since RocketMQ 5.4, it stops counting a slave
+     * as soon as that disconnects, also to take over. By default, the name server shows a new master within
+     * {@link #LONGEST_STANDSTILL}. See {@code SparesTest#aListedSlaveThatHasLeftItsMasterMayBeTheNextOne}.
+     */
+    private boolean mayBeReplaced(Copies all, long now) {
+        if (all.connected() >= broker.slaves().size()) {
+            slaveMissingSinceNanos = null;
+            return false;
+        }
+        if (slaveMissingSinceNanos == null) {
+            slaveMissingSinceNanos = now;
+        }
+        return now - slaveMissingSinceNanos < LONGEST_STANDSTILL.toNanos();
     }
 }

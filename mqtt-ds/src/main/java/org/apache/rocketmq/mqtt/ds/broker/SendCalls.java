@@ -227,7 +227,7 @@ public final class SendCalls {
             return connections.hold(broker, "may rebuild its queues after a start");
         }
         if (broker.hasOutdatedMaster()) {
-            return connections.hold(broker, "has a master in an earlier epoch");
+            return connections.hold(broker, "has an outdated master");
         }
         long sentNanos = connections.host.nanos();
         String master = broker.address();

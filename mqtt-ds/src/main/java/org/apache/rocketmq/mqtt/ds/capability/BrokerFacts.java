@@ -93,8 +93,8 @@ public record BrokerFacts(
     public boolean keepsLightQueuesInFiles() {
         boolean isCombined = isOn("rocksdbCQDoubleWriteEnable")
                 && ((isOn("combineCQUseRocksdbForLmq") && !isBefore(5, 5, 0))
-                        || (isRocksDb("combineCQLoadingCQTypes") && !isBefore(5, 3, 4)));
-        return !isCombined && !isRocksDb("storeType");
+                        || (isRocksDb(configuration, "combineCQLoadingCQTypes") && !isBefore(5, 3, 4)));
+        return !isCombined && !isRocksDb(configuration, "storeType");
     }
 
     /** False for an unknown release. A broker also reports the keys of its file that only later releases use. */
@@ -102,8 +102,9 @@ public record BrokerFacts(
         return release().filter(known -> known.isBefore(major, minor, patch)).isPresent();
     }
 
-    private boolean isRocksDb(String key) {
-        return setting(key).orElse("").equalsIgnoreCase("defaultRocksDB");
+    /** Whether a setting that names a kind of store has that of RocksDB. */
+    public static boolean isRocksDb(Map<String, String> configuration, String key) {
+        return "defaultRocksDB".equalsIgnoreCase(configuration.get(key));
     }
 
     /** How long the broker keeps messages, unless its disk is full. */

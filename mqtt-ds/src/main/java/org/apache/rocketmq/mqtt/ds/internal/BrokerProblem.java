@@ -19,7 +19,7 @@ public record BrokerProblem(String broker, String address, Cause cause, String d
                         + " Start it, or check the network. If it was removed for good: mqttctl brokers forget %s"),
         NO_MASTER("has no master", "Its slaves are read. Start the master, or check the controller"),
         OUTDATED_MASTER(
-                "has a master that reports an old epoch",
+                "has a master with an outdated state",
                 "It is not read, and messages go to other brokers or are refused. If this lasts, restart that master"),
         SLAVE_REFUSES(
                 "has a slave that refuses to be read",

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -284,7 +285,7 @@ final class MasterChangeTest {
     }
 
     @Test
-    void findsTheOwnMessagesOfASlaveThatWasPromotedWithoutARestart() throws Exception {
+    void findsTheOwnMessagesOfAMasterThatWasStartedWhileTheKnownOneStillAnswered() throws Exception {
         firstMaster("");
         Cluster gateway = gateway();
 
@@ -298,14 +299,61 @@ final class MasterChangeTest {
         assertNewFrom(7_000, checked(gateway));
     }
 
+    @Test
+    void usesNoSlaveThatWasPromotedWithoutARestart() throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        Broker broker = broker(gateway);
+        newMaster("brokerIP1=127.0.0.1\nlistenPort=2", RUNNING, END);
+        byte[] copied = message(BOOT + 60_000, 6_900, 1);
+        queue(List.of(copied), BOOT + 60_000);
+
+        broker.wasAway();
+        await().until(() -> {
+            done(gateway.commitLogs().refreshMark(broker));
+            return broker.hasOutdatedMaster();
+        });
+
+        assertThat(broker.takesMessages()).isFalse();
+        assertThat(broker.logGeneration()).isZero();
+        assertThat(broker.problems())
+                .singleElement()
+                .extracting(BrokerProblem::detail)
+                .asString()
+                .contains("without a restart");
+
+        long restarted = BOOT + 90_000;
+        server.reports(runtimeInfo(6_900 + copied.length, restarted, JUST_STARTED, 0), "brokerId=0");
+
+        assertThat(checked(gateway).logState().starts()).startsWith(6_900L + copied.length);
+        await().until(broker::takesMessages);
+    }
+
+    /** The broker keeps the record, so its log is as long as before. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void startsAtAMessageThatALossOfPowerHasTorn(boolean hasLaterOne) throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        long tornAt = MARK - message(0, 0, 1).length;
+        byte[] torn = message(BOOT - 1, tornAt, 1);
+        Arrays.fill(torn, torn.length - 6, torn.length, (byte) 0);
+        long end = hasLaterOne ? END : MARK;
+        server.reports(runtimeInfo(end, BOOT, JUST_STARTED, end - MARK), "brokerId=0");
+        List<byte[]> messages = List.of(message(BOOT - 2, 6_000, 1), torn, message(BOOT + 1, MARK, 1));
+        queue(hasLaterOne ? messages : messages.subList(0, 2), hasLaterOne ? BOOT + 1 : BOOT - 1);
+
+        assertThat(checked(gateway).logState().starts()).startsWith(tornAt);
+    }
+
     /** The first messages of the new master are in topics that the gateway may not read. Lost ones were in their place. */
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-    void startsBehindTheLastOldMessageIfTheFirstNewOnesCannotBeSeen(boolean isPromoted, boolean hasLaterOne)
+    void startsBehindTheLastOldMessageIfTheFirstNewOnesCannotBeSeen(boolean ranAtMark, boolean hasLaterOne)
             throws Exception {
         firstMaster("");
         Cluster gateway = gateway();
-        newMaster("brokerIP1=127.0.0.1\nlistenPort=2", isPromoted ? RUNNING : JUST_STARTED, END - 7_500);
+        newMaster("brokerIP1=127.0.0.1\nlistenPort=2", ranAtMark ? RUNNING : JUST_STARTED, END - 7_500);
         byte[] lastOld = message(BOOT - 1, 6_900, 1);
         List<byte[]> messages = List.of(message(BOOT - 2, 6_000, 1), lastOld, message(BOOT + 1, 11_000, 2));
         queue(hasLaterOne ? messages : messages.subList(0, 2), hasLaterOne ? BOOT + 1 : BOOT - 1);
@@ -612,15 +660,34 @@ final class MasterChangeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void theFirstOfSeveralGatewaysStartsAGenerationAfterARestart(boolean isRegistered) throws Exception {
+    void theFirstOfSeveralGatewaysStartsAGenerationAfterARestart(boolean hasNameServer) throws Exception {
         firstMaster("");
         Cluster gateway = gateway();
         newMaster("", JUST_STARTED, END - MARK);
         queue(BOOT - 1, 8_900, BOOT + 1, MARK);
-        if (!isRegistered) {
-            server.lists(Map.of());
+        if (!hasNameServer) {
+            server.answers(
+                    RequestCode.GET_BROKER_CLUSTER_INFO, request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, ""));
         }
 
+        assertNewFrom(MARK, checked(gateway));
+    }
+
+    @Test
+    void waitsForTheTopicsOfARestartedMasterBecauseItsLastMessageMayBeTorn() throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        Broker broker = broker(gateway);
+        newMaster("", JUST_STARTED, END - MARK);
+        queue(BOOT - 1, 8_900, BOOT + 1, MARK);
+        server.lists(Map.of());
+
+        broker.wasAway();
+        done(gateway.commitLogs().refreshMark(broker));
+
+        assertThat(broker.isSuspect()).isTrue();
+        assertThat(broker.logGeneration()).isZero();
+        server.lists(Map.of("broker-a", server.address()));
         assertNewFrom(MARK, checked(gateway));
     }
 

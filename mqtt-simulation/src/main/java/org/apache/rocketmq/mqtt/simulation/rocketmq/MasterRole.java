@@ -134,7 +134,9 @@ final class MasterRole {
 
     HARuntimeInfo status() {
         HARuntimeInfo info = new HARuntimeInfo();
-        boolean isInSync = replication.hasController() ? isSlaveInSync : slave != null;
+        // Since 5.4, a master drops a disconnected slave before its controller has agreed.
+        boolean isCounted = slave != null || broker.setup.flavour() != Flavour.NEXT;
+        boolean isInSync = replication.hasController() ? isSlaveInSync && isCounted : slave != null;
         info.setMaster(true);
         info.setMasterCommitLogMaxOffset(log.end());
         info.setInSyncSlaveNums(isInSync ? 1 : 0);

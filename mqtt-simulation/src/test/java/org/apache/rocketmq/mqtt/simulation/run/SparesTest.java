@@ -55,6 +55,21 @@ final class SparesTest {
         assertThat(restoredIn(flavour, replication)).isGreaterThanOrEqualTo(11);
     }
 
+    /** The former master hears of the election four seconds late. The messages are large, so gateways ask it often. */
+    @ParameterizedTest
+    @ValueSource(ints = {9_000, 12_000, 13_500})
+    void aListedSlaveThatHasLeftItsMasterMayBeTheNextOne(int electedAt) {
+        story.set("pendingMemoryBytes", "400000");
+        story.fault(electedAt, 0, BrokerFault.FAILOVER, 4_000);
+        for (int millis = 0; millis < 3_000; millis += 300) {
+            story.at(
+                    electedAt + millis,
+                    new Action.Publish(WRITER, new Content(List.of("a/x/0"), 1, Content.Option.PADDING, 30_000)));
+        }
+
+        assertThat(restoredIn(Flavour.NEXT, Replication.CONTROLLER_ASYNC)).isPositive();
+    }
+
     @Test
     void aLostMessageThatWasInFlightOnADeadLinkIsSentAgain_MQTT_4_4_0_1() {
         story.at(10_300, new Action.Leave(READER, Connection.End.SILENT, 15_000, 1));

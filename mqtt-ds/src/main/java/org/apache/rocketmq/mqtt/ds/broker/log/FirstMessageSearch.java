@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -20,7 +21,6 @@ import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
-import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts.Server;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
@@ -57,14 +57,16 @@ final class FirstMessageSearch {
 
     private long first;
     private @Nullable MessageExt lastOld;
+    private boolean isLastOldTorn;
 
     /**
      * The part of the log between the last old message that gateways read and the first new one. It has only messages
      * that the search does not see, such as those of other applications, so the logs may differ anywhere in it.
      *
      * @param from -1 if the search has seen no old message
+     * @param lastOldMillis when the last old message was stored; 0 if that is not known
      */
-    record Gap(long from, long to) {}
+    record Gap(long from, long to, long lastOldMillis) {}
 
     private record OldQueue(String topic, int id, long lastOffset, long lastMillis) {}
 
@@ -82,24 +84,27 @@ final class FirstMessageSearch {
     }
 
     /**
-     * @param estimate the offset of the first new message while the name server may lack the broker's topics; if empty, that fails with RETRY
+     * Fails with RETRY until the broker has registered its topics, which it does just after it has opened its port.
+     *
+     * @param estimate the offset of the first new message, for the case that no name server answers; if empty, that fails too
      */
     CompletionStage<Gap> run(NameServerCalls nameServer, OptionalLong estimate) {
         return nameServer
                 .members()
-                .thenCompose(members -> {
-                    Server master = members.all().stream()
-                            .filter(server -> server.isMaster()
-                                    && server.broker().equals(broker.name())
-                                    && server.address().equals(broker.address()))
-                            .findFirst()
-                            .orElseThrow(() -> new GatewayException(
-                                    Category.RETRY, broker + " has not registered its topics yet"));
-                    return nameServer.topics(members, master.cluster());
-                })
+                .thenCompose(members -> members.all().stream()
+                        .filter(server -> server.isMaster()
+                                && server.broker().equals(broker.name())
+                                && server.address().equals(broker.address()))
+                        .findFirst()
+                        .map(master ->
+                                nameServer.topics(members, master.cluster()).thenApply(Optional::of))
+                        .orElse(CompletableFuture.completedStage(Optional.empty())))
                 .handle((topics, fault) -> {
                     if (fault == null) {
-                        topics.stream()
+                        topics
+                                .orElseThrow(() -> new GatewayException(
+                                        Category.RETRY, broker + " has not registered its topics yet"))
+                                .stream()
                                 .filter(FirstMessageSearch::mayHaveMqttMessages)
                                 .forEach(topic -> steps.add(() -> searchTopic(topic)));
                     } else { // without a cause, so that it does not count as a failure of the broker
@@ -130,8 +135,18 @@ final class FirstMessageSearch {
                 return;
             }
         }
-        long oldEnd = lastOld == null ? -1 : lastOld.getCommitLogOffset() + lastOld.getStoreSize();
-        result.complete(new Gap(Math.min(oldEnd, first), first));
+        result.complete(gap());
+    }
+
+    private Gap gap() {
+        if (lastOld == null) {
+            return new Gap(-1, first, 0);
+        }
+        // A loss of power can tear a confirmed message. Only a generation that begins before it has it stored again.
+        // (MasterChangeTest#startsAtAMessageThatALossOfPowerHasTorn)
+        long to = isLastOldTorn ? Math.min(lastOld.getCommitLogOffset(), first) : first;
+        long oldEnd = lastOld.getCommitLogOffset() + lastOld.getStoreSize();
+        return new Gap(Math.min(oldEnd, to), to, lastOld.getStoreTimestamp());
     }
 
     private boolean mayHaveLaterOld(@Nullable OldQueue queue) {
@@ -186,14 +201,14 @@ final class FirstMessageSearch {
         };
         CommandCustomHeader header = RequestHeaders.pull(topic, queueId, offset, 1, 0);
         return ask(topic, RequestCode.PULL_MESSAGE, header, response -> {
-            List<MessageExt> messages = EncodedMessages.in(response.getBody());
+            EncodedMessages messages = EncodedMessages.in(response.getBody());
             if (messages.isEmpty()) {
                 return bisect(topic, queueId, offset + 1, to, reads + 1);
             }
             MessageExt message = messages.getFirst();
             return correctOffset(topic, queueId, message).thenCompose(corrected -> {
                 if (!isNew(message)) {
-                    noteOld(message);
+                    noteOld(message, messages.isTorn(0));
                     return bisect(topic, queueId, offset + 1, to, reads + 1);
                 }
                 first = Math.min(first, message.getCommitLogOffset());
@@ -220,9 +235,10 @@ final class FirstMessageSearch {
         });
     }
 
-    private void noteOld(MessageExt message) {
+    private void noteOld(MessageExt message, boolean isTorn) {
         if (lastOld == null || message.getCommitLogOffset() > lastOld.getCommitLogOffset()) {
             lastOld = message;
+            isLastOldTorn = isTorn;
         }
     }
 

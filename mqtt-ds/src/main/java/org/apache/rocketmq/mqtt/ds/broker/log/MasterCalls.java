@@ -24,8 +24,8 @@ public interface MasterCalls {
     /** The log position before which the disk and the slaves had all messages; 0 if that is not known. */
     long safeEnd();
 
-    /** The master has reported an earlier epoch than its predecessor had. */
-    void foundOutdated();
+    /** The master must be neither read nor written, usually until its restart. */
+    void foundOutdated(String how);
 
     /** Null if this gateway has not met the master of the mark. */
     @Nullable

@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RuntimeInfo;
 import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
+import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.remoting.protocol.EpochEntry;
 import org.jspecify.annotations.Nullable;
 
@@ -89,9 +90,7 @@ public record MasterChange(
         // the server shows the old one until its restart. We cannot tell the two apart, so neither is read or written
         // (MasterChangeTest#storesNothingAtAMasterWithAnEarlierEpochUntilItHasRestarted).
         if (ranAtMark && term.epoch() > 0 && term.epoch() < before.epoch()) {
-            broker.foundOutdated();
-            throw new GatewayException(
-                    Category.RETRY, broker + " is in epoch " + term.epoch() + " (expected: " + before.epoch() + ")");
+            throw outdated("it is in epoch " + term.epoch() + " (expected: " + before.epoch() + " or later)");
         }
         if (ranAtMark && usesDLedger) { // only a follower with all committed messages is elected
             return CompletableFuture.completedStage(OptionalLong.empty());
@@ -112,24 +111,39 @@ public record MasterChange(
         }
         // The count leaves out what the process has copied from a master in between before it was started again.
         boolean trustsCount = isCounted && authors.isEmpty();
-        if (trustsCount && (estimate.isEmpty() || storedBytes == 0)) {
-            return CompletableFuture.completedStage(estimate); // saves the search after most starts
+        boolean mayEndTorn = known.positionOf(counted) > broker.safeEnd();
+        if (trustsCount && !mayEndTorn && (estimate.isEmpty() || storedBytes == 0)) {
+            return CompletableFuture.completedStage(estimate); // saves the search
         }
         authors.add(author(settings, runtimeInfo));
         long indexedTo = usesDLedger ? end : end - RuntimeInfo.notIndexedBytes(runtimeInfo);
         FirstMessageSearch search = new FirstMessageSearch(broker, authors, end, isOn(settings, "enableCompaction"));
-        // A restart without a slave that has lost no known message must not depend on the name server.
+        // A restart without a slave that has lost no known message must not stop the gateway while no name server
+        // answers.
         boolean mayEstimate = trustsCount && known.positionOf(counted) >= known.mark();
         return search.run(nameServer, mayEstimate ? OptionalLong.of(counted) : OptionalLong.empty())
                 .thenApply(gap -> {
                     if (gap.to() > indexedTo) {
                         throw new GatewayException(Category.RETRY, broker + " has not indexed its first message yet");
                     }
+                    // Without an election, RocketMQ counts the entries of its queues only when it starts. A slave that
+                    // has copied messages since then would confirm new ones, and drop their entries as repeats.
+                    // (MasterChangeTest#usesNoSlaveThatWasPromotedWithoutARestart)
+                    if (ranAtMark
+                            && !isElected(term, settings)
+                            && gap.lastOldMillis() > term.bootMillis() + CLOCK_MARGIN_MILLIS) {
+                        throw outdated("it was promoted without a restart, so it would drop new messages");
+                    }
                     long start = usesDLedger ? gap.to() : startIn(gap, isCounted ? counted : -1, settings);
                     return estimate.isPresent() || ifCut(gap.to()).isPresent()
                             ? OptionalLong.of(start)
                             : OptionalLong.empty();
                 });
+    }
+
+    private GatewayException outdated(String how) {
+        broker.foundOutdated(how);
+        return new GatewayException(Category.RETRY, broker + ": " + how);
     }
 
     /**
@@ -142,12 +156,12 @@ public record MasterChange(
         long latest = counted < 0 ? gap.to() : Math.min(counted, gap.to());
         long earliest = gap.from() < 0 ? latest : gap.from();
         // A planned restart must not look like a loss. And while RocksDB is rebuilt, old messages cannot be seen yet.
-        boolean trustsCount = counted >= 0
+        boolean startsAtCount = counted >= 0
                 && (known.positionOf(latest) >= known.mark()
-                        || (counted <= gap.to() && "defaultRocksDB".equalsIgnoreCase(settings.get("storeType"))));
+                        || (counted <= gap.to() && BrokerFacts.isRocksDb(settings, "storeType")));
         // No safe message needs to be stored again. Subscribers would get the unseen ones among them twice.
         long safe = known.offsetOf(broker.safeEnd());
-        return Math.clamp(Math.max(safe, trustsCount ? counted : 0), earliest, gap.to());
+        return Math.clamp(Math.max(safe, startsAtCount ? counted : 0), earliest, gap.to());
     }
 
     /**
@@ -191,7 +205,7 @@ public record MasterChange(
 
     /**
      * The address that the master writes into its messages; null if its boot time has to tell them from others. A name may
-     * stand for another address here than there, so it counts only for a slave that was promoted while it ran.
+     * stand for another address here than there, so it counts only for a server that ran beside the known master.
      */
     private @Nullable SocketAddress storeHost(Map<String, String> settings, boolean ranAtMark) {
         InetAddress ip = NetUtil.createInetAddressFromIpAddressString(settings.getOrDefault("brokerIP1", ""));

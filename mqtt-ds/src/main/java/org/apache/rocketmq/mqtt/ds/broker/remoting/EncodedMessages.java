@@ -68,7 +68,7 @@ public final class EncodedMessages extends AbstractList<MessageExt> {
     }
 
     /** The messages without the name of their broker. */
-    public static List<MessageExt> in(byte @Nullable [] body) {
+    public static EncodedMessages in(byte @Nullable [] body) {
         return new EncodedMessages(body, null);
     }
 
@@ -193,9 +193,13 @@ public final class EncodedMessages extends AbstractList<MessageExt> {
     }
 
     /**
-     * A broker that is killed during a write keeps the record if only properties are missing: its checksum covers the body. It has
-     * not confirmed that message, and a search must not take it for stored.
+     * After a kill or a loss of power, a broker keeps its last record if only properties are missing: its checksum covers the
+     * body. That message is not stored. It decodes without a topic, a time and a size.
      */
+    public boolean isTorn(int index) {
+        return isTorn(encoded.get(index));
+    }
+
     private static boolean isTorn(ByteBuffer one) {
         return one.getShort(one.limit() - Short.BYTES) == 0 && propertiesOf(one).endsWith("\0\0");
     }
