@@ -27,8 +27,13 @@ final class Servers {
     private static final int START_SECONDS = 200;
     private static final int STOP_SECONDS = 60;
 
-    /** The optimizing compilers of five processes would saturate a small machine. */
-    private static final List<String> LIGHT_JVM = List.of("-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xmx1g");
+    /** Five processes share a small machine. Optimizing compilers, concurrent collectors and small pages would saturate it. */
+    private static final List<String> LIGHT_JVM = List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-XX:+UseTransparentHugePages",
+            "-XX:-UsePerfData",
+            "-Xmx1g");
 
     private final Sandbox sandbox;
     private final Path distribution;
@@ -58,7 +63,7 @@ final class Servers {
     private void startRocketMq(Path libraries, String part, String main, String... arguments) throws IOException {
         Path home = sandbox.home(Sandbox.BROKER);
         Path logs = Files.createDirectory(logs(Sandbox.BROKER).resolve(part));
-        List<String> command = Jvm.server("-XX:+UseSerialGC", "-Xms128m", "-Dtls.server.mode=disabled");
+        List<String> command = Jvm.server("-Xms128m", "-Dtls.server.mode=disabled");
         command.addAll(LIGHT_JVM);
         command.addAll(Jvm.opensForRocketMq());
         command.addAll(List.of("-Duser.home=" + home, "-Drocketmq.home.dir=" + home, "-Djava.io.tmpdir=" + home));
