@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -72,9 +73,15 @@ final class UnreadyLeaderTest {
         assertThat(behind.getInfo().getLastAppliedIndex()).isLessThan(UnreadyLeader.MANY_ENTRIES);
     }
 
-    /** Asks the other member to pass its leadership on, unless the wanted one leads. */
+    /**
+     * Asks the other member to pass its leadership on, unless the wanted one leads. It first has to copy its log there.
+     * Otherwise only the other member could win each election, and would step down again before it has copied anything.
+     */
     private static boolean leads(RaftServer.Division wanted, RaftServer.Division other) throws IOException {
-        if (other.getInfo().isLeader()) {
+        if (other.getInfo().isLeader()
+                && Objects.equals(
+                        wanted.getRaftLog().getLastEntryTermIndex(),
+                        other.getRaftLog().getLastEntryTermIndex())) {
             RaftPeerId next = other.getInfo().isLeaderReady() ? wanted.getId() : null; // null: it only steps down
             var _ = other.getRaftServer()
                     .transferLeadershipAsync(new TransferLeadershipRequest(
