@@ -168,7 +168,13 @@ record FirmwareCheck(History history, Excuses excuses, Verdict verdict) {
                 .mapToLong(each -> each.answered)
                 .min()
                 .orElseThrow();
-        if (connection.requests.get(0).sent - connection.accepted < AT_ONCE
+        long asked = connection.requests.get(0).sent;
+        // A client that has acknowledged a message before it asks gets its whole window: see FirstRequest.
+        boolean beginsWithRequest = connection.flowPackets.stream()
+                .noneMatch(each -> each.at() < asked
+                        && (each.type() == FlowPacket.Type.PUBACK || each.type() == FlowPacket.Type.PUBREC));
+        if (beginsWithRequest
+                && asked - connection.accepted < AT_ONCE
                 && answered - connection.opened < Checks.PROMPT) {
             long before = connection.flowPackets.stream()
                     .filter(each ->
