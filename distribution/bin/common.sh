@@ -527,6 +527,15 @@ run_command() {
     MAIN=${ROLES%% *}
     COMMAND=$1
     shift
+    case $MAIN-$COMMAND in
+        gateway-backup | gateway-restore)
+            if [ -s "$RUN/nodes" ] || { [ -d "$DATA/nodes/1" ] && [ ! -d "$DATA/meta" ]; }; then
+                # shellcheck source=SCRIPTDIR/nodes.sh
+                . "$INSTALL/bin/nodes.sh"
+                run_for_nodes "$COMMAND" "$@"
+            fi
+            ;;
+    esac
     case $COMMAND in
         backup) run_tool BackupMain "$@" ;;
         restore) # It opens copies of the metadata, which needs more than the heap of other commands.

@@ -19,7 +19,7 @@ usage: mqtt.sh check
     --embedded    also starts a RocketMQ name server and broker on 127.0.0.1, for trials; opens WebSocket on port
                   8888 and AMQP on 5672 if they are free; other hosts can connect only with bindAddress and a login
     --nodes 3     with --embedded: starts a cluster of three nodes on this machine, with the MQTT ports 1883 to 1885;
-                  stop, restart, status and ready then apply to all of them
+                  stop, restart, status, ready, backup and restore then apply to all of them
     --foreground  does not return, logs to the terminal, and ends with exit code 0 after SIGTERM or Ctrl-C
                   (for containers and service managers)
   stop          stops the gateway, and returns when it has ended

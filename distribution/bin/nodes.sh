@@ -120,12 +120,35 @@ ask_node() {
     say "node $node: $answer"
 }
 
-# run_for_nodes COMMAND
+# Each node has the whole metadata, but one that has ended may have an old state.
+back_up_nodes() {
+    node=1
+    until node_runs || [ ! -d "$TRIAL_NODES/$node" ]; do node=$((node + 1)); done
+    [ -d "$TRIAL_NODES/$node" ] || node=1
+    at_node backup "$@"
+}
+
+# The nodes share all other files, so only the first one restores these.
+restore_nodes() {
+    [ -z "$(started_nodes)" ] || die "the nodes of --nodes $(started_nodes) have not been stopped; stop them first" 5
+    node=1
+    at_node restore "$@" || return
+    for word in "$@"; do
+        [ ! -f "$word" ] || backup=$word
+    done
+    while [ -n "${backup:-}" ] && node=$((node + 1)) && [ -d "$TRIAL_NODES/$node" ]; do
+        at_node restore --metadata-only "$backup" >/dev/null || return
+        say "restored the metadata of node $node"
+    done
+}
+
+# run_for_nodes COMMAND [ARGUMENT...]
 run_for_nodes() {
     CODE=0
     case $1 in
         start)
-            [ -n "$NODES" ] || die "the nodes of --nodes $(started_nodes) have not been stopped; stop them first"
+            [ -n "$NODES$EMBEDDED" ] || die "the nodes of --nodes $(started_nodes) have not been stopped; stop them first"
+            NODES=${NODES:-$(started_nodes)}
             start_nodes
             ;;
         restart)
@@ -136,6 +159,8 @@ run_for_nodes() {
             start_nodes
             ;;
         stop) stop_nodes ;;
+        backup) shift && back_up_nodes "$@" || CODE=$? ;;
+        restore) shift && restore_nodes "$@" || CODE=$? ;;
         status | ready)
             [ "$1" != status ] || embedded_status
             each_node "$(started_nodes)" ask_node "$1"

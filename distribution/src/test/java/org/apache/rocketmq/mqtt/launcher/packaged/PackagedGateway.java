@@ -73,7 +73,7 @@ record PackagedGateway(Path home, int mqttPort, Map<String, String> environment)
         return ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
     }
 
-    private Outcome run(String script, String... words) throws Exception {
+    Outcome run(String script, String... words) throws Exception {
         String[] command = new String[words.length + 1];
         command[0] = FOLDER.resolve("bin").resolve(script).toString();
         System.arraycopy(words, 0, command, 1, words.length);
