@@ -329,6 +329,16 @@ final class MasterChangeTest {
         await().until(broker::takesMessages);
     }
 
+    @Test
+    void repeatsNothingAfterARestartWithAClockThatHasGoneBack() throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        server.reports(runtimeInfo(MARK, BOOT, JUST_STARTED, 0), "brokerId=0");
+        queue(BOOT - 1, 6_000, BOOT + 3_000, 8_000);
+
+        assertThat(checked(gateway).logState().starts()).startsWith(MARK);
+    }
+
     /** The broker keeps the record, so its log is as long as before. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

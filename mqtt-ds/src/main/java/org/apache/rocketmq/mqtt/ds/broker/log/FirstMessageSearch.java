@@ -65,8 +65,9 @@ final class FirstMessageSearch {
      *
      * @param from -1 if the search has seen no old message
      * @param lastOldMillis when the last old message was stored; 0 if that is not known
+     * @param endsAtTorn whether the last old message is torn, and so counts as the first new one
      */
-    record Gap(long from, long to, long lastOldMillis) {}
+    record Gap(long from, long to, long lastOldMillis, boolean endsAtTorn) {}
 
     private record OldQueue(String topic, int id, long lastOffset, long lastMillis) {}
 
@@ -140,13 +141,13 @@ final class FirstMessageSearch {
 
     private Gap gap() {
         if (lastOld == null) {
-            return new Gap(-1, first, 0);
+            return new Gap(-1, first, 0, false);
         }
         // A loss of power can tear a confirmed message. Only a generation that begins before it has it stored again.
         // (MasterChangeTest#startsAtAMessageThatALossOfPowerHasTorn)
         long to = isLastOldTorn ? Math.min(lastOld.getCommitLogOffset(), first) : first;
         long oldEnd = lastOld.getCommitLogOffset() + lastOld.getStoreSize();
-        return new Gap(Math.min(oldEnd, to), to, lastOld.getStoreTimestamp());
+        return new Gap(Math.min(oldEnd, to), to, lastOld.getStoreTimestamp(), isLastOldTorn);
     }
 
     private boolean mayHaveLaterOld(@Nullable OldQueue queue) {

@@ -112,7 +112,8 @@ public record MasterChange(
         // The count leaves out what the process has copied from a master in between before it was started again.
         boolean trustsCount = isCounted && authors.isEmpty();
         boolean mayEndTorn = known.positionOf(counted) > broker.safeEnd();
-        if (trustsCount && !mayEndTorn && (estimate.isEmpty() || storedBytes == 0)) {
+        boolean isCountEnough = trustsCount && (estimate.isEmpty() || storedBytes == 0);
+        if (isCountEnough && !mayEndTorn) {
             return CompletableFuture.completedStage(estimate); // saves the search
         }
         authors.add(author(settings, runtimeInfo));
@@ -123,6 +124,9 @@ public record MasterChange(
         boolean mayEstimate = trustsCount && known.positionOf(counted) >= known.mark();
         return search.run(nameServer, mayEstimate ? OptionalLong.of(counted) : OptionalLong.empty())
                 .thenApply(gap -> {
+                    if (isCountEnough && !gap.endsAtTorn()) {
+                        return estimate; // unlike the search, it needs no clock
+                    }
                     if (gap.to() > indexedTo) {
                         throw new GatewayException(Category.RETRY, broker + " has not indexed its first message yet");
                     }
