@@ -2,12 +2,14 @@
 package org.apache.rocketmq.mqtt.ds.bring;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -33,6 +35,9 @@ final class CopyPass {
     /** A step stores its offsets once, and takes this share of the limits. */
     private static final int STEPS_PER_SECOND = 5;
 
+    /** After a failure, the next pass searches for the copies of so many steps. */
+    private static final int STEPS_UNTIL_SAFE = 25;
+
     private static final int PER_PULL = 32;
 
     private final BringContext context;
@@ -41,11 +46,13 @@ final class CopyPass {
     private final String prefix;
     private final BooleanSupplier permit;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final Map<Broker, Long> generations;
     private List<DivertedQueue> queues = List.of();
     private List<Copy> step = new ArrayList<>();
     private long examined; // in this step
     private long bytes; // in this step
     private long copied;
+    private int steps;
     private CompletionStage<Void> writing = CompletableFuture.completedStage(null);
 
     /** @param permit whether this gateway still has the duty, and the topic is still to be brought */
@@ -55,6 +62,7 @@ final class CopyPass {
         this.topic = topic;
         this.prefix = "bring/" + topic + "/";
         this.permit = permit;
+        this.generations = ofEachBroker(Broker::logGeneration);
     }
 
     CompletionStage<Void> run() {
@@ -131,13 +139,14 @@ final class CopyPass {
                     .orElse(null);
             if (oldest == null) {
                 CompletionStage<Void> _ = copyStep()
-                        .thenComposeAsync(done -> saveOffsets(), context.owner())
+                        .thenComposeAsync(done -> saveWhenSafe(), context.owner())
                         .whenComplete((done, fault) -> Stages.complete(ended, fault));
                 return;
             }
             step.add(oldest.remove());
         }
-        goOnAfter(copyStep());
+        boolean isTimeToSave = ++steps % STEPS_UNTIL_SAFE == 0;
+        goOnAfter(isTimeToSave ? copyStep().thenComposeAsync(done -> saveWhenSafe(), context.owner()) : copyStep());
     }
 
     /** The seconds that the limits demand for this step. */
@@ -185,6 +194,39 @@ final class CopyPass {
                             return pause;
                         },
                         context.owner());
+    }
+
+    /**
+     * A broker confirms a copy before its disk and its slaves have it, and copies have no spares. So a message counts as done
+     * only when its copy is safe. See {@code OpeningStoriesTest#copiesThatAFailoverLosesAreMadeAgain}.
+     */
+    private CompletionStage<Void> saveWhenSafe() {
+        if (queues.stream().noneMatch(DivertedQueue::hasUnsafeProgress)) {
+            return saveOffsets();
+        }
+        Map<Broker, Long> marks = ofEachBroker(Broker::mark);
+        return cluster.safeEnds()
+                .awaitSafe()
+                .thenComposeAsync(
+                        asked -> {
+                            marks.forEach(this::requireSafe);
+                            queues.forEach(DivertedQueue::onSafe);
+                            return saveOffsets();
+                        },
+                        context.owner());
+    }
+
+    private void requireSafe(Broker broker, long mark) {
+        if (broker.mayLoseBefore(mark) || broker.logGeneration() != generations.getOrDefault(broker, 0L)) {
+            throw new GatewayException(
+                    Category.RETRY, "the disk or a slave of " + broker + " may lack the last copies");
+        }
+    }
+
+    private Map<Broker, Long> ofEachBroker(ToLongFunction<Broker> figure) {
+        Map<Broker, Long> figures = new LinkedHashMap<>();
+        cluster.expected().forEach(broker -> figures.put(broker, figure.applyAsLong(broker)));
+        return figures;
     }
 
     /** The metadata refuses this when another gateway has the duty. */

@@ -20,8 +20,8 @@ import org.apache.rocketmq.mqtt.ds.send.BroughtWriter.Copy;
 /**
  * One consume queue of the default topic during a {@link CopyPass}, which owns it. Holds the messages of one pull.
  *
- * <p>Two offsets are stored. All messages before <i>done</i> are copied. None from <i>begun</i> on was ever sent, because that
- * offset is stored before the sends. So after a crash, only the messages between the two need a search.
+ * <p>Two offsets are stored. All messages before <i>done</i> have safe copies. None from <i>begun</i> on was ever sent, because that
+ * offset is stored before the sends. So after a crash or a failover, only the messages between the two need a search.
  */
 final class DivertedQueue {
 
@@ -37,6 +37,7 @@ final class DivertedQueue {
     private final long inDoubtBefore;
     private final ArrayDeque<Found> found = new ArrayDeque<>();
     private long next;
+    private long copied;
     private long done;
     private long begun;
     private long savedDone;
@@ -56,6 +57,7 @@ final class DivertedQueue {
         inDoubtBefore = savedBegun;
         begun = savedBegun;
         done = Math.min(savedDone, end); // a failover may have cut the queue
+        copied = done;
         next = done;
     }
 
@@ -101,7 +103,16 @@ final class DivertedQueue {
 
     /** All removed messages are stored. */
     void onCopied() {
-        done = found.isEmpty() ? next : found.getFirst().stored().getQueueOffset();
+        copied = found.isEmpty() ? next : found.getFirst().stored().getQueueOffset();
+    }
+
+    boolean hasUnsafeProgress() {
+        return copied != done;
+    }
+
+    /** No single failure can take the stored copies any more, or the messages that were passed. */
+    void onSafe() {
+        done = copied;
     }
 
     /** The bookmarks that have changed since the last call. The pass ends if it cannot store them. */

@@ -17,6 +17,10 @@ import org.apache.rocketmq.mqtt.simulation.faults.ServerFault;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -93,6 +97,22 @@ final class OpeningStoriesTest {
                     .filteredOn(millis -> millis < copiedAtMillis.getFirst() + 950)
                     .hasSizeLessThanOrEqualTo(1_000);
         }
+    }
+
+    @Test
+    void copiesThatAFailoverLosesAreMadeAgain() {
+        BrokerStory story = new BrokerStory();
+        story.set("maxNumberedTopics", "0");
+        story.at(5_000, new Action.Subscribe(PANEL, OpenTopic.NAME + "/#", 1, List.of()));
+        List<String> topics = Collections.nCopies(5, OpenTopic.NAME + "/x/0");
+        story.at(6_000, new Action.Publish(SENSOR, new Content(topics, 1, Content.Option.NONE, 0)));
+        story.fault(9_500, 0, BrokerFault.REPLICATION_LAG, 6_000);
+        story.add(new OpenTopic(Duration.ofSeconds(10), true, true, true, null));
+        story.fault(14_000, 0, BrokerFault.FAILOVER, 100);
+
+        Outcome outcome = story.run(new BrokerSetup(Flavour.V5, Replication.CONTROLLER_ASYNC, false, true, false), 1);
+
+        assertThat(outcome.counts().get(OpeningScene.COPIES)).isEqualTo(2 * topics.size());
     }
 
     @ParameterizedTest
