@@ -2,14 +2,13 @@
 package org.apache.rocketmq.mqtt.ds.bring;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -46,7 +45,7 @@ final class CopyPass {
     private final String prefix;
     private final BooleanSupplier permit;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final Map<Broker, Long> generations;
+    private final Map<String, Long> generations; // at the start, by broker
     private List<DivertedQueue> queues = List.of();
     private List<Copy> step = new ArrayList<>();
     private long examined; // in this step
@@ -62,7 +61,7 @@ final class CopyPass {
         this.topic = topic;
         this.prefix = "bring/" + topic + "/";
         this.permit = permit;
-        this.generations = ofEachBroker(Broker::logGeneration);
+        this.generations = presentGenerations();
     }
 
     CompletionStage<Void> run() {
@@ -204,29 +203,23 @@ final class CopyPass {
         if (queues.stream().noneMatch(DivertedQueue::hasUnsafeProgress)) {
             return saveOffsets();
         }
-        Map<Broker, Long> marks = ofEachBroker(Broker::mark);
-        return cluster.safeEnds()
-                .awaitSafe()
+        return Stages.all(cluster.expected().stream()
+                        .filter(Broker::mayLoseConfirmed)
+                        .map(cluster.safeEnds()::requireSafe)
+                        .toList())
                 .thenComposeAsync(
-                        asked -> {
-                            marks.forEach(this::requireSafe);
+                        safe -> {
+                            if (!presentGenerations().equals(generations)) {
+                                throw new GatewayException(Category.RETRY, "a broker may have lost the last copies");
+                            }
                             queues.forEach(DivertedQueue::onSafe);
                             return saveOffsets();
                         },
                         context.owner());
     }
 
-    private void requireSafe(Broker broker, long mark) {
-        if (broker.mayLoseBefore(mark) || broker.logGeneration() != generations.getOrDefault(broker, 0L)) {
-            throw new GatewayException(
-                    Category.RETRY, "the disk or a slave of " + broker + " may lack the last copies");
-        }
-    }
-
-    private Map<Broker, Long> ofEachBroker(ToLongFunction<Broker> figure) {
-        Map<Broker, Long> figures = new LinkedHashMap<>();
-        cluster.expected().forEach(broker -> figures.put(broker, figure.applyAsLong(broker)));
-        return figures;
+    private Map<String, Long> presentGenerations() {
+        return cluster.expected().stream().collect(Collectors.toMap(Broker::name, Broker::logGeneration));
     }
 
     /** The metadata refuses this when another gateway has the duty. */

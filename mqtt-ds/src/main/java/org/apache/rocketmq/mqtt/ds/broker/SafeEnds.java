@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.host.SharedRequest;
 import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,10 @@ public final class SafeEnds {
     private static final Duration SHORT_PAUSE = Duration.ofMillis(120);
     /** Enough for a flush, which comes every 500 ms. */
     private static final int MOST_SHORT_PAUSES = 6;
+
+    private static final Duration LONG_PAUSE = Duration.ofSeconds(1);
+    /** A broker flushes its last few kilobytes after ten seconds, and a slave may be far behind. */
+    private static final int MOST_LONG_PAUSES = 120;
 
     private final BrokerCalls calls;
     private final Supplier<Collection<Broker>> brokers;
@@ -74,6 +79,24 @@ public final class SafeEnds {
             }
             return broker.host().delay(SHORT_PAUSE).thenCompose(over -> awaitSafe(broker, mark, pauses + 1));
         });
+    }
+
+    /** Completes when all present messages of a broker are safe. Fails with RETRY if that takes two minutes. */
+    public CompletionStage<Void> requireSafe(Broker broker) {
+        return ask(broker).thenCompose(now -> requireSafe(broker, now, now.end(), 0));
+    }
+
+    private CompletionStage<Void> requireSafe(Broker broker, SafeEnd.Answer last, long end, int pauses) {
+        if (last.safe() >= end) {
+            return CompletableFuture.completedStage(null);
+        }
+        return pauses == MOST_LONG_PAUSES
+                ? Stages.failed(
+                        GatewayException.Category.RETRY, "the disk or a slave of " + broker + " lacks the copies")
+                : broker.host()
+                        .delay(LONG_PAUSE)
+                        .thenCompose(over -> ask(broker))
+                        .thenCompose(now -> requireSafe(broker, now, end, pauses + 1));
     }
 
     private static CompletionStage<Void> endOf(Broker broker, CompletionStage<?> question) {

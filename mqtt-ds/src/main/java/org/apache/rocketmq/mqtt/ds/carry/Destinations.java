@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.carry;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +14,6 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.Markers;
-import org.apache.rocketmq.mqtt.ds.broker.SafeEnd;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the brokers that get copies, and tells when these are safe there. Owned by the scheduler's thread; ends with its pass. */
@@ -24,10 +22,6 @@ final class Destinations {
     static final int FULLEST_PERCENT = 75;
 
     private static final long DISK_CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final Duration SAFE_CHECK = Duration.ofSeconds(1);
-
-    /** A broker flushes its last few kilobytes after ten seconds. */
-    private static final int MOST_SAFE_CHECKS = 120;
 
     private final Cluster cluster;
     private final Executor owner;
@@ -85,20 +79,6 @@ final class Destinations {
 
     /** Completes when all that a broker has confirmed can be read, and survives a failover and a loss of power. */
     CompletionStage<Void> awaitSafe(Broker broker) {
-        return indexedEnd(broker)
-                .thenCompose(indexed -> cluster.safeEnds().ask(broker))
-                .thenCompose(now -> awaitSafe(broker, now, now.end(), 1));
-    }
-
-    private CompletionStage<Void> awaitSafe(Broker broker, SafeEnd.Answer last, long end, int checks) {
-        if (last.safe() >= end) {
-            return CompletableFuture.completedStage(null);
-        }
-        return checks == MOST_SAFE_CHECKS
-                ? Stages.failed(GatewayException.Category.RETRY, "the disk or a slave of a broker lacks the copies")
-                : cluster.host()
-                        .delay(SAFE_CHECK)
-                        .thenCompose(over -> cluster.safeEnds().ask(broker))
-                        .thenCompose(now -> awaitSafe(broker, now, end, checks + 1));
+        return indexedEnd(broker).thenCompose(indexed -> cluster.safeEnds().requireSafe(broker));
     }
 }

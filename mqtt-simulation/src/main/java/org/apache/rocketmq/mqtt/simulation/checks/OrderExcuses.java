@@ -155,7 +155,10 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
                 && message.sent + message.expirySeconds * SECOND < at;
     }
 
-    /** A subscription with only QoS 0 keeps no message for the next connection. An UNSUBSCRIBE drops what still waits, also if its UNSUBACK is lost. */
+    /**
+     * A subscription with only QoS 0 keeps no message for the next connection. An UNSUBSCRIBE drops what still waits, also if its
+     * UNSUBACK is lost.
+     */
     private static boolean isOwedFirstCopy(Subscription subscription, Delivery delivery) {
         Message message = delivery.message;
         return LossCheck.isOwed(message, subscription)
