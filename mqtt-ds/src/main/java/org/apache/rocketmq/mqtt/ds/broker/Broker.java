@@ -176,6 +176,10 @@ public final class Broker {
         return servers.get().hasMaster();
     }
 
+    boolean isMasterListed() {
+        return servers.get().isMasterListed();
+    }
+
     /** Does not count the time in which no name server has answered. */
     long nanosSinceListed() {
         return host.nanos() - servers.get().masterListedNanos();

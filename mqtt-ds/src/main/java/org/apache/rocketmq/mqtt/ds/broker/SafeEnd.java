@@ -31,8 +31,8 @@ public final class SafeEnd {
     /** The slaves that were behind at the last answer. */
     private Map<String, Seen> lags = Map.of();
 
-    /** Since when the name server lists a slave that is not connected to the master; null while it lists none. */
-    private @Nullable Long slaveMissingSinceNanos;
+    /** Since when the master {@linkplain #mayBeReplaced may be replaced}; null while it has all its slaves. */
+    private @Nullable Long inDoubtSinceNanos;
 
     private @Nullable Seen earlierEnd;
     private long presumedFlushed;
@@ -122,13 +122,14 @@ public final class SafeEnd {
      * {@link #LONGEST_STANDSTILL}. See {@code SparesTest#aListedSlaveThatHasLeftItsMasterMayBeTheNextOne}.
      */
     private boolean mayBeReplaced(Copies all, long now) {
-        if (all.connected() >= broker.slaves().size()) {
-            slaveMissingSinceNanos = null;
+        // A successor takes the master's place in the list, and leaves it empty if it fails too.
+        if (broker.isMasterListed() && all.connected() >= broker.slaves().size()) {
+            inDoubtSinceNanos = null;
             return false;
         }
-        if (slaveMissingSinceNanos == null) {
-            slaveMissingSinceNanos = now;
+        if (inDoubtSinceNanos == null) {
+            inDoubtSinceNanos = now;
         }
-        return now - slaveMissingSinceNanos < LONGEST_STANDSTILL.toNanos();
+        return now - inDoubtSinceNanos < LONGEST_STANDSTILL.toNanos();
     }
 }

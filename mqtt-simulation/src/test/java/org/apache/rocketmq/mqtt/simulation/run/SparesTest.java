@@ -71,6 +71,22 @@ final class SparesTest {
     }
 
     @Test
+    void aMasterThatTheNameServerHasDroppedMayHaveHadASuccessor() {
+        story.set("pendingMemoryBytes", "400000");
+        story.set("refreshIntervalMs", "1000");
+        story.fault(8_000, 0, BrokerFault.REPLICATION_LAG, 8_000);
+        for (int millis = 9_000; millis < 11_000; millis += 500) {
+            story.at(
+                    millis,
+                    new Action.Publish(WRITER, new Content(List.of("a/x/0"), 1, Content.Option.PADDING, 30_000)));
+        }
+        story.fault(12_000, 0, BrokerFault.FAILOVER, 4_000);
+        story.fault(12_200, 0, BrokerFault.RESTART, 8_000);
+
+        assertThat(restoredIn(Flavour.NEXT, Replication.CONTROLLER_ASYNC)).isEqualTo(4);
+    }
+
+    @Test
     void aLostMessageThatWasInFlightOnADeadLinkIsSentAgain_MQTT_4_4_0_1() {
         story.at(10_300, new Action.Leave(READER, Connection.End.SILENT, 15_000, 1));
         story.at(10_500, publish(2, 1));
