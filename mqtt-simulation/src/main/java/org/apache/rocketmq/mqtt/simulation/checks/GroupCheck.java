@@ -94,7 +94,7 @@ record GroupCheck(History history, Excuses excuses, Verdict verdict) {
         return switch (group.session.client.protocol()) {
             case AMQP -> delivery.dup ? Optional.empty() : Optional.of(delivery.connection.opened + scope);
             case HTTP ->
-                Optional.of(delivery.message.origin == Message.Origin.SERVICE ? delivery.message.topic : scope);
+                Optional.of(delivery.message.origin == Message.Origin.SERVICE ? delivery.message.topic + scope : scope);
             case MQTT3, MQTT5 ->
                 group.filter.startsWith("$oshare/") && delivery.qos == 1
                         ? Optional.of(delivery.message.topic)
