@@ -67,7 +67,7 @@ final class CopyPass {
     CompletionStage<Void> run() {
         goOnAfter(Stages.invoke(() -> context.topics().resolve(topic))
                 .thenCompose(found -> sources())
-                .thenCompose(this::open));
+                .thenCompose(sources -> awaitIndexes(sources).thenCompose(indexed -> open(sources))));
         return ended;
     }
 
@@ -103,6 +103,18 @@ final class CopyPass {
                 throw new GatewayException(Category.RETRY, source + " cannot be read at " + broker);
             }
         });
+    }
+
+    /**
+     * The end of a queue lacks the messages that its broker has yet to index, and this may be the last pass. See
+     * {@code OpeningStoriesTest#bringsTheMessagesThatABrokerIndexesLate}.
+     */
+    private CompletionStage<Void> awaitIndexes(List<QueueAddress> sources) {
+        return Stages.all(sources.stream()
+                .map(QueueAddress::broker)
+                .distinct()
+                .map(cluster.calls().markers()::indexedEnd)
+                .toList());
     }
 
     private CompletionStage<Void> open(List<QueueAddress> sources) {

@@ -55,6 +55,18 @@ public final class Markers {
         return Stages.start(() -> brokers.computeIfAbsent(broker, OfBroker::new).next(), connections.owner);
     }
 
+    /**
+     * A log position before which all queues of a broker have their messages. A broker that refuses a marker, for example
+     * because it is read-only, gets no other messages either.
+     */
+    public CompletionStage<Long> indexedEnd(Broker broker) {
+        return storeAndRead(broker)
+                .thenApply(broker::positionOf)
+                .exceptionallyCompose(fault -> isRefusal(fault)
+                        ? CompletableFuture.completedStage(Long.MAX_VALUE)
+                        : CompletableFuture.failedStage(fault));
+    }
+
     /** Whether the master has refused to store a marker, for example with a full disk. */
     public static boolean isRefusal(Throwable fault) {
         return GatewayException.plainText(fault).contains(REFUSAL);

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.ds.carry;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +12,6 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
-import org.apache.rocketmq.mqtt.ds.broker.Markers;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the brokers that get copies, and tells when these are safe there. Owned by the scheduler's thread; ends with its pass. */
@@ -63,22 +61,11 @@ final class Destinations {
                 .thenApply(used -> 100 * used < FULLEST_PERCENT ? Optional.of(broker) : Optional.empty());
     }
 
-    /**
-     * A log position before which all light queues of a broker have their messages. A broker that refuses a marker, for example
-     * because it is read-only, gets no other messages either.
-     */
-    CompletionStage<Long> indexedEnd(Broker broker) {
-        return cluster.calls()
-                .markers()
-                .storeAndRead(broker)
-                .thenApply(broker::positionOf)
-                .exceptionallyCompose(fault -> Markers.isRefusal(fault)
-                        ? CompletableFuture.completedStage(Long.MAX_VALUE)
-                        : CompletableFuture.failedStage(fault));
-    }
-
     /** Completes when all that a broker has confirmed can be read, and survives a failover and a loss of power. */
     CompletionStage<Void> awaitSafe(Broker broker) {
-        return indexedEnd(broker).thenCompose(indexed -> cluster.safeEnds().requireSafe(broker));
+        return cluster.calls()
+                .markers()
+                .indexedEnd(broker)
+                .thenCompose(indexed -> cluster.safeEnds().requireSafe(broker));
     }
 }

@@ -168,7 +168,8 @@ final class Pass {
         List<Run> runs = new ArrayList<>();
         return context.inTurn(
                         brokers,
-                        broker -> pace.read(() -> destinations.indexedEnd(broker))
+                        broker -> pace.read(() ->
+                                        context.cluster().calls().markers().indexedEnd(broker))
                                 .thenAccept(cut -> cuts.put(broker, cut)))
                 .thenCompose(done -> context.forEach(
                         clients,

@@ -115,6 +115,21 @@ final class OpeningStoriesTest {
         assertThat(outcome.counts().get(OpeningScene.COPIES)).isEqualTo(2 * topics.size());
     }
 
+    @Test
+    void bringsTheMessagesThatABrokerIndexesLate() {
+        BrokerStory story = new BrokerStory();
+        story.set("maxNumberedTopics", "0");
+        story.set("nodeLeaseMs", "4000");
+        story.at(5_000, new Action.Subscribe(PANEL, OpenTopic.NAME + "/#", 1, List.of()));
+        story.at(6_000, new Action.Publish(SENSOR, Content.of(OpenTopic.NAME + "/x/0", 1)));
+        story.fault(8_000, 0, BrokerFault.INDEX_LAG, 50_000);
+        story.at(8_100, new Action.Publish(SENSOR, Content.of(OpenTopic.NAME + "/x/0", 1)));
+        story.add(new OpenTopic(Duration.ofSeconds(10), true, true, true, null));
+
+        assertThat(story.run(BrokerSetup.plain(Flavour.V5), 1).counts().get(OpeningScene.COPIES))
+                .isEqualTo(2);
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"CRASH", "PAUSE"})
     void bringsEachMessageOnceAlthoughItsGatewayFails(ServerFault.How how) {
