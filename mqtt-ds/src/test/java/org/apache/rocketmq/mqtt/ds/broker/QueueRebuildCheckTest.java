@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.body.TopicList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,7 +41,9 @@ final class QueueRebuildCheckTest {
             .answers(RequestCode.SEND_MESSAGE_V2, this::store)
             .hasEmptyQueues()
             .showsMarkerAt(LOG_END);
-    private final ScriptedServer names = new ScriptedServer().lists(Map.of("broker-a", server.address()));
+    private final ScriptedServer names = new ScriptedServer()
+            .lists(Map.of("broker-a", server.address()))
+            .answers(RequestCode.GET_TOPICS_BY_CLUSTER, request -> ScriptedServer.withBody(new TopicList()));
     private final Cluster cluster = TestClusters.of(
             List.of(names.address()),
             TestSettings.OPEN,
