@@ -112,7 +112,7 @@ final class OpeningStoriesTest {
 
         Outcome outcome = story.run(new BrokerSetup(Flavour.V5, Replication.CONTROLLER_ASYNC, false, true, false), 1);
 
-        assertThat(outcome.counts().get(OpeningScene.COPIES)).isEqualTo(2 * topics.size());
+        assertThat(outcome.counts().get(OpeningScene.COPIES)).isEqualTo(2L * topics.size());
     }
 
     @Test
